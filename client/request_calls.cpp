@@ -3,6 +3,7 @@
 #include "base/excess.hpp"
 #include "command/check_search.hpp"
 #include "command/limits.hpp"
+#include "command/several_searches.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -158,6 +159,9 @@ result<call> call_of(scan_request r) {
 }
 
 result<call> call_of(search_request r) {
+  for (std::size_t i = 0; i < search_count(r); ++i)
+    if (auto& one = search_at(r, i); one.like && one.mode == search_mode::text)
+      one.mode = search_mode::semantic;
   if (auto wrong = check_search(r)) return found(*std::move(wrong)).error();
   return call{.body = std::move(r)};
 }

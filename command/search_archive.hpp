@@ -6,6 +6,7 @@
 
 #include "base/archive.hpp"
 #include "command/search.hpp"
+#include "command/vectors.hpp"
 
 #include <cmath>
 #include <string>
@@ -221,6 +222,9 @@ void serialize_one(Archive& ar, search_hit& v, unsigned level) {
   if (level < levels::retrieval) return;
   ar& v.passages;
   ar& v.vectors;
+  if constexpr (Archive::is_loading::value)
+    if (!v.vectors.empty() && !valid_vectors(v.vectors.view(), dimension_of(v.vectors.view())))
+      throw archive_error("vectors that cannot be read");
 }
 template <class Archive>
 void serialize(Archive& ar, search_hit& v, unsigned level) {

@@ -22,6 +22,7 @@ struct read_arguments : cli_options {
   std::optional<std::uint64_t> revision;
   bool stale = false;
   bool vectors = false; ///< print them with the values
+  net::vector_format format = {};
 };
 
 struct key_arguments : read_arguments {
@@ -83,6 +84,13 @@ void add_read_options(CLI::App& command, read_arguments& o) {
       ->check(CLI::PositiveNumber)
       ->transform(natural_number);
   command.add_flag("--stale", o.stale, "read the node's local copy: faster, but possibly stale");
+}
+
+void add_vector_format(CLI::App& command, read_arguments& o) {
+  const auto set = [&o](const std::string& name) { o.format = net::vector_format_named(name).value(); };
+  command.add_option_function<std::string>("--vector-format", set, "base64 is that of little-endian float32")
+      ->check(CLI::IsMember({"list", "base64"}))
+      ->needs("--vectors");
 }
 
 void add_embed(CLI::App& command, bool& embed) {
@@ -217,7 +225,7 @@ exit_code run_get(const key_arguments& o) {
     report(o, "key-not-found", "\"" + o.key + "\" does not exist at " + at_revision(read->revision));
     return exit_code::no;
   }
-  if (o.json_output || o.vectors) return show(o, get_json(*read->found, read->end, read->vectors));
+  if (o.json_output || o.vectors) return show(o, get_json(*read->found, read->end, read->vectors, o.format));
   return show(o, as_output(*read->found));
 }
 
@@ -301,7 +309,7 @@ exit_code run_scan(const scan_arguments& o) {
     for (std::size_t i = 0; i < page->items.size(); ++i) {
       const auto& item = page->items[i];
       if (o.json_output || o.vectors)
-        out += scan_item_json(item, o.keys_only, page->end_of(i), page->vectors_of(i));
+        out += scan_item_json(item, o.keys_only, page->end_of(i), page->vectors_of(i), o.format);
       else
         out += o.keys_only ? item.key + "\n" : as_scan_line(item);
     }
@@ -355,6 +363,7 @@ void add_key_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
   add_read_options(*get, o);
   get->add_flag("--json", raw.json, "print JSON, with revisions and media type");
   get->add_flag("--vectors", o.vectors, "like --json, and include the vector");
+  add_vector_format(*get, o);
   actions[get] = run_with(given, run_get);
 
   actions[add_patch(app, o)] = run_with(given, run_patch);
@@ -401,6 +410,7 @@ void add_scan_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
   add_read_options(*scan, o);
   scan->add_flag("--json", raw.json, "print one JSON document per line");
   scan->add_flag("--vectors", o.vectors, "like --json, and include the vectors")->excludes("--keys-only");
+  add_vector_format(*scan, o);
   actions[scan] = run_with(given, run_scan);
 
   auto* count = add_command(app, "count", "print the number of keys");

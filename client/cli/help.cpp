@@ -108,7 +108,9 @@ constexpr command_help command_helps[]{
   # List the first ten keys with a prefix
   $ troupe scan --limit 10 users/
   # Export them in a format that troupe import reads
-  $ troupe scan --json users/ > users.jsonl)sh"},
+  $ troupe scan --json users/ > users.jsonl
+  # Export them with their vectors, in the compact form
+  $ troupe scan --vectors --vector-format base64 users/ > vectors.jsonl)sh"},
     {"count", keys_group, R"sh(
   # Count the keys with a prefix
   $ troupe count users/)sh"},
@@ -125,13 +127,19 @@ constexpr command_help command_helps[]{
   # Rank products with a good rating higher
   $ troupe search pan --boost 'rating^3'
   # Search by meaning
-  $ troupe search --mode semantic 'I forgot my login')sh"},
+  $ troupe search --mode semantic 'I forgot my login'
+  # Show the two best passages of each hit
+  $ troupe search --mode hybrid --passages 2 'something to fry eggs in'
+  # Search only among certain keys
+  $ troupe scan --keys-only shop/ | troupe search pan --keys-file -)sh"},
     {"collection", search_group, R"sh(
   # Give the keys under products/ their own search index
   $ troupe collection put products)sh"},
     {"collection put", nullptr, R"sh(
   # Search two fields, and rank matches in the name higher
-  $ troupe collection put products --fields 'name^3,description' --synonyms 'pan, skillet')sh"},
+  $ troupe collection put products --fields 'name^3,description' --synonyms 'pan, skillet'
+  # Take vectors of 512 dimensions from clients
+  $ troupe collection put photos --client-vectors 512)sh"},
     {"collection remove", nullptr, R"sh(
   # Remove the collection, and keep its keys
   $ troupe collection remove products)sh"},

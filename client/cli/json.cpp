@@ -17,7 +17,7 @@ namespace troupe::client {
 
 namespace {
 
-/// The defaults of nodes. Only they know the dimension of their vectors.
+/// The defaults of nodes.
 constexpr net::json_options json_defaults;
 constexpr std::size_t json_depth_max = json_defaults.json_depth_max;
 
@@ -76,14 +76,14 @@ result<transaction> bulk_from_json(std::string_view text) {
   return read_write(net::read_bulk, text);
 }
 
-result<search_request> search_from_json(std::string_view body) {
+result<net::search_call> search_from_json(std::string_view body) {
   auto root = net::read_json(body, json_depth_max);
   if (!root) return invalid_json(root.error());
   net::search_call call;
   if (auto read = net::read_search(*root, call); !read) return invalid_json(read.error());
   if (const auto bad = net::check_json_search(call.search))
     return failure{failure_kind::invalid, net::refusal_text(*bad)};
-  return std::move(call.search);
+  return call;
 }
 
 result<std::vector<net::search_call>> searches_from_json(std::string_view body) {
@@ -170,17 +170,17 @@ std::string increment_json(const std::string& key, const increment_done& done) {
 }
 
 std::string get_json(const key_value& item, const std::optional<item_end>& end,
-                     const std::optional<item_vectors>& vectors) {
-  return as_line(net::value_document(item, end ? &*end : nullptr, vectors ? &*vectors : nullptr));
+                     const std::optional<item_vectors>& vectors, net::vector_format format) {
+  return as_line(net::value_document(item, end ? &*end : nullptr, vectors ? &*vectors : nullptr, format));
 }
 
 std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end,
-                           const item_vectors* vectors) {
+                           const item_vectors* vectors, net::vector_format format) {
   if (keys_only)
     return as_line(net::json_object([&](net::json_writer& out) {
       out.add("key", net::json_bytes{item.key}).add("mod_revision", item.mod_revision.value);
     }));
-  return as_line(net::dump_line_document(item, end, vectors));
+  return as_line(net::dump_line_document(item, end, vectors, format));
 }
 
 std::string count_json(std::uint64_t count, revision_t revision) {
@@ -194,8 +194,8 @@ std::string bulk_json(std::size_t count, const command_result& result) {
 std::string transaction_json(const transaction& asked, const command_result& done) {
   return as_line(net::txn_document(done, json_defaults.txn_answer_bytes_max, &asked));
 }
-std::string search_json(const search_request& asked, const search_result& found, bool html) {
-  return as_line(net::search_document(net::view_of({asked, 0, html}), found));
+std::string search_json(const net::search_call& asked, const search_result& found) {
+  return as_line(net::search_document(net::view_of(asked), found));
 }
 std::string searches_json(const std::vector<net::search_call>& asked, const search_result& joined) {
   std::vector<net::search_view> views;

@@ -24,7 +24,7 @@ result<line_write> operations_from_line(std::string_view line);
 /// Whether a line has nothing but blanks.
 bool is_blank(std::string_view line);
 /// Parses the body of POST /v1/search.
-result<search_request> search_from_json(std::string_view body);
+result<net::search_call> search_from_json(std::string_view body);
 /// Parses the body of POST /v1/searches.
 result<std::vector<net::search_call>> searches_from_json(std::string_view body);
 /// Checks that the text is exactly one JSON document.
@@ -39,7 +39,7 @@ std::string erase_json(const std::string& key, const erase_done& done);
 std::string erase_range_json(const erase_range_done& done);
 std::string increment_json(const std::string& key, const increment_done& done);
 std::string get_json(const key_value& item, const std::optional<item_end>& end = {},
-                     const std::optional<item_vectors>& vectors = {});
+                     const std::optional<item_vectors>& vectors = {}, net::vector_format format = {});
 std::string touch_json(const std::string& key, const touch_done& done);
 std::string grant_json(std::int64_t ttl_ms, const lease_granted& done);
 std::string revoke_json(lease_id lease, const lease_revoked& done);
@@ -51,12 +51,12 @@ std::string change_json(const watch_request& asked, revision_t revision, const k
 /// The document of get_json(), or the key and its revision alone. JSON with blanks between its tokens, or
 /// with more escapes than necessary, is there a second time, as the string "exact".
 std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end = nullptr,
-                           const item_vectors* vectors = nullptr);
+                           const item_vectors* vectors = nullptr, net::vector_format format = {});
 std::string count_json(std::uint64_t count, revision_t revision);
 std::string bulk_json(std::size_t count, const command_result& result);
 std::string transaction_json(const transaction& asked, const command_result& done);
 /// `asked` is what the result answers.
-std::string search_json(const search_request& asked, const search_result& found, bool html = false);
+std::string search_json(const net::search_call& asked, const search_result& found);
 std::string searches_json(const std::vector<net::search_call>& asked, const search_result& joined);
 std::string retry_embeddings_json(const command_result& done);
 std::string status_json(const cluster_status& status);

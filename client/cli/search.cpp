@@ -9,6 +9,8 @@
 
 #include <unistd.h>
 
+#include <sstream>
+
 namespace troupe::client {
 
 namespace {
@@ -21,14 +23,30 @@ struct search_arguments : cli_options {
     bool flag = false;
   };
   std::map<std::string, given_member> members; ///< of net::search_options()
-  std::optional<std::string> query, min_similarity, near, box;
+  std::optional<std::string> query, min_similarity, near, box, keys, keys_file;
   std::vector<std::string> fields, select, facets, facet_queries, boosts;
   bool exact = false, stale = false, wait_vectors = false, html = false;
   std::optional<std::string> searches_file; ///< with the body of POST /v1/searches
 };
 
+/// Those of --keys or --keys-file.
+result<std::vector<std::string>> listed_keys(const search_arguments& o) {
+  std::vector<std::string> keys;
+  if (!o.keys_file) return o.keys.value_or("").empty() ? keys : split_at_commas(*o.keys);
+  const auto text = read_text(*o.keys_file, "--keys-file", "", "one key per line is expected");
+  if (!text) return text.error();
+  std::istringstream lines{*text};
+  for (std::string key; std::getline(lines, key);) {
+    if (key.ends_with('\r')) key.pop_back();
+    if (!key.empty()) keys.push_back(key);
+  }
+  return keys;
+}
+
 /// By way of the body of POST /v1/search, whose parser checks it.
-result<search_request> search_of(const search_arguments& o) {
+result<net::search_call> search_of(const search_arguments& o) {
+  const auto keys = listed_keys(o);
+  if (!keys) return keys.error();
   search_request faceted;
   for (const auto& facet : o.facets)
     faceted.facets.push_back(net::read_facet(facet));
@@ -40,7 +58,10 @@ result<search_request> search_of(const search_arguments& o) {
       if (value) body.add(name, value);
     };
     for (const auto& [name, given] : o.members) {
-      add_given(name, given.text);
+      if (name == "like" && given.text)
+        body.add(name, net::json_bytes{*given.text});
+      else
+        add_given(name, given.text);
       add_given(name, given.number);
       add_given(name, given.flag);
     }
@@ -59,6 +80,12 @@ result<search_request> search_of(const search_arguments& o) {
     add_given("near", o.near);
     add_given("box", o.box);
     body.add("boost", o.boosts);
+    if (o.html) body.add("highlights", "html");
+    if (o.keys || o.keys_file)
+      body.member("keys").array([&] {
+        for (const auto& key : *keys)
+          body.add(net::json_bytes{key});
+      });
   }));
 }
 
@@ -75,11 +102,12 @@ exit_code run_searches(const search_arguments& o) {
   if (!joined) return say(o, joined.error());
   auto code = exit_code::no;
   std::string tables;
-  for (const auto& found : split_results(*joined)) {
+  for (std::size_t i = 0; const auto& found : split_results(*joined)) {
     for (const auto& warning : found.warnings)
       report(o, "warning", warning);
     if (!found.hits.empty()) code = exit_code::ok;
-    tables += (tables.empty() ? "" : "\n") + search_table(found, ::isatty(STDOUT_FILENO) != 0);
+    tables += (tables.empty() ? "" : "\n") +
+              search_table(found, ::isatty(STDOUT_FILENO) != 0, asked->at(i++).format);
   }
   return o.json_output ? show(o, searches_json(*asked, *joined), code) : show_as_is(o, tables, code);
 }
@@ -115,18 +143,31 @@ void add_place_and_ranking_options(CLI::App& search, search_arguments& o) {
       ->allow_extra_args(false);
 }
 
+void add_key_list_options(CLI::App& search, search_arguments& o) {
+  // CLI11 would take an empty list for none, and all keys would be searched.
+  const auto set = [&o](const std::string& list) { o.keys = list; };
+  auto* keys =
+      search.add_option_function<std::string>("--keys", set, "search only these keys")->type_name("KEY,...");
+  search
+      .add_option("--keys-file", o.keys_file,
+                  "search only the keys in this file, one per line; - is standard input")
+      ->check(not_empty)
+      ->type_name("FILE")
+      ->excludes(keys);
+}
+
 exit_code run_search(const search_arguments& o) {
   if (o.searches_file) return run_searches(o);
   auto asked = search_of(o);
   if (!asked) return say(o, asked.error());
   client store{o.endpoints, o.client};
-  auto found = store.search(*asked);
+  auto found = store.search(asked->search);
   if (!found) return say(o, found.error());
   for (const auto& warning : found->warnings)
     report(o, "warning", warning);
   const auto code = found->hits.empty() ? exit_code::no : exit_code::ok;
-  if (o.json_output) return show(o, search_json(*asked, *found, o.html), code);
-  return show_as_is(o, search_table(*found, ::isatty(STDOUT_FILENO) != 0), code);
+  if (o.json_output) return show(o, search_json(*asked, *found), code);
+  return show_as_is(o, search_table(*found, ::isatty(STDOUT_FILENO) != 0, asked->format), code);
 }
 
 } // namespace
@@ -138,6 +179,8 @@ void add_search_command(CLI::App& app, raw_options& raw, cli_actions& actions) {
   auto* query =
       search->add_option("QUERY", o.query, "the query; * matches all values, as does no query with --filter");
   add_member_options(*search, o);
+  add_key_list_options(*search, o);
+  search->get_option("--like")->check(not_empty);
   search->get_option("--cursor")->excludes(query);
   search->get_option("--mode")->check(CLI::IsMember({"text", "semantic", "hybrid"}));
   search->get_option("--sort")->join(',');

@@ -69,6 +69,12 @@ std::string explanation_of(const search_explanation& why) {
   return out;
 }
 
+std::string passage_line(const search_passage& one) {
+  auto out = "passage " + std::to_string(one.number) + " (" + number(one.score) + ")";
+  if (!one.field.empty()) out += " " + without_controls(one.field) + ":";
+  return one.text.empty() ? out : out + " " + without_controls(one.text);
+}
+
 /// What stands in front of the text of a hit.
 std::string notes_of(const search_hit& hit) {
   std::string out = hit.pinned ? "(pinned) " : "";
@@ -97,7 +103,7 @@ std::string facets_of(const search_result& found) {
 
 } // namespace
 
-std::string search_table(const search_result& found, bool bold) {
+std::string search_table(const search_result& found, bool bold, net::vector_format format) {
   std::vector<search_hit> rows;
   for (const auto& hit : found.hits) {
     rows.push_back(hit);
@@ -119,6 +125,10 @@ std::string search_table(const search_result& found, bool bold) {
     if (hit.highlights.empty()) out.append(excerpt_of(hit)) += '\n';
     for (auto& snippet : hit.highlights)
       out.append(&snippet == &hit.highlights.front() ? "" : below).append(marked(snippet, bold)) += '\n';
+    for (auto& one : hit.passages)
+      out.append(below).append(passage_line(one)) += '\n';
+    const auto vectors = [&](net::json_writer& json) { net::add_vectors(json, hit.vectors.view(), format); };
+    if (!hit.vectors.empty()) out.append(below).append(net::json_object(vectors)) += '\n';
     if (hit.explanation) out.append(below).append(explanation_of(*hit.explanation)) += '\n';
   }
   for (auto& one : found.corrections) {

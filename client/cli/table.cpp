@@ -138,10 +138,15 @@ std::string status_table(const cluster_status& s) {
   if (s.disk_full) out += "disk      FULL: only deletes are taken\n";
   if (well.index_lag > 0) out += "search    " + std::to_string(well.index_lag) + " revisions behind here\n";
   if (!s.search.model.empty()) out += "model     " + s.search.model + embedding_progress(s) + "\n";
+  if (s.search.model.empty() && s.search.pending > 0)
+    out += "embedding " + std::to_string(s.search.pending) +
+           (s.search.pending == 1 ? " value is" : " values are") + " pending\n";
   if (s.search.failed > 0)
     out += "embedding " + std::to_string(s.search.failed) +
            (s.search.failed == 1 ? " value has" : " values have") +
            " failed; troupe embeddings retry tries again\n";
+  if (s.search.vectors_waiting > 0)
+    out += "vectors   " + std::to_string(s.search.vectors_waiting) + " not yet in the graph here\n";
   if (s.backup) out += backup_lines(*s.backup);
   if (s.compared_unix_ms != 0) out += "compared  " + utc_text(s.compared_unix_ms / 1'000) + "\n";
   if (!s.recovered.empty()) out += "REBUILT   " + s.recovered + "\n";

@@ -3,6 +3,7 @@
 // Human-readable tables of the cluster status and of search results.
 
 #include "command/request.hpp"
+#include "formats/json/vectors.hpp"
 
 #include <cstdint>
 #include <string>
@@ -22,6 +23,6 @@ std::string member_table(const cluster_status& status);
 /// Score, key and one line of the value for each hit, then a summary of the result. `bold`: highlights
 /// matches with terminal control sequences. Control characters in keys and values are replaced, so the output
 /// contains no others.
-std::string search_table(const search_result& found, bool bold);
+std::string search_table(const search_result& found, bool bold, net::vector_format format = {});
 
 } // namespace troupe::client

@@ -24,9 +24,9 @@ result<std::string> read_bytes(const std::string& path, const std::string& missi
 }
 
 result<std::string> read_text(const std::string& path, const std::string& missing,
-                              const std::string& encoding) {
+                              const std::string& encoding, const char* binary_advice) {
   return all_of_input(
-      files::text_reader::open(path, missing, {.encoding = encoding, .binary_advice = "JSON is expected"}));
+      files::text_reader::open(path, missing, {.encoding = encoding, .binary_advice = binary_advice}));
 }
 
 void add_encoding_option(CLI::App* command, std::string& encoding) {

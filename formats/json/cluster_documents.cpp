@@ -67,7 +67,7 @@ void add_health(json_writer& out, const health& h) {
 void add_search_status(json_writer& out, const search_status& s) {
   out.add("text_on", s.text_on).add("vectors_on", s.vectors_on).add("ready", s.ready);
   out.add("indexed_revision", s.indexed_revision.value).add("vector_revision", s.vector_revision.value);
-  out.add("documents", s.documents).add("vectors", s.vectors);
+  out.add("documents", s.documents).add("vectors", s.vectors).add("vectors_waiting", s.vectors_waiting);
   out.add("pending", s.pending).add("failed", s.failed).add("model", or_null(s.model));
 }
 

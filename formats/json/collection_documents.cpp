@@ -28,16 +28,6 @@ result<void> read_setting_texts(const json_node& list, const std::string& name,
   return {};
 }
 
-result<void> read_rule_keys(const json_node* list, const std::string& where, std::vector<std::string>& into) {
-  if (list && list->tag != json_node::kind::array) return wrong(where, "must be an array of keys");
-  for (std::size_t i = 0; list && i < list->children.size(); ++i) {
-    auto key = read_json_bytes(list->children[i]);
-    if (!key) return wrong(where, "must be an array of keys");
-    into.push_back(*std::move(key));
-  }
-  return {};
-}
-
 result<void> read_rule(json_node& node, const std::string& where, query_rule& into) {
   const auto found =
       members(node, std::array<std::string_view, 4>{"query", "contains", "pin", "hide"}, where);
@@ -48,8 +38,8 @@ result<void> read_rule(json_node& node, const std::string& where, query_rule& in
     return wrong(where, "\"contains\" must be true or false");
   into.query = query->text;
   into.contains = contains && contains->truth;
-  if (auto read = read_rule_keys(pin, where + ".pin", into.pin); !read) return read;
-  return read_rule_keys(hide, where + ".hide", into.hide);
+  if (auto read = read_keys(pin, where + ".pin", into.pin); !read) return read;
+  return read_keys(hide, where + ".hide", into.hide);
 }
 
 result<embedding_model> read_client_vectors(json_node& node) {

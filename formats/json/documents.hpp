@@ -4,6 +4,7 @@
 // ends its document with a line feed.
 
 #include "command/request.hpp"
+#include "formats/json/vectors.hpp"
 #include "formats/json/writer.hpp"
 
 #include <cstddef>
@@ -23,13 +24,13 @@ const Result* first_result(const command_result& result) {
 
 /// "key", "value" unless `keys_only`, and so on; with its expiry and vectors unless they are null.
 void add_item(json_writer& out, const key_value& item, bool keys_only, const item_end* end = nullptr,
-              const item_vectors* vectors = nullptr);
+              const item_vectors* vectors = nullptr, vector_format format = {});
 /// "previous", unless nothing was there.
 void add_previous(json_writer& out, const std::optional<key_value>& previous);
 void add_previous(json_writer& out, const std::vector<key_value>& previous);
 /// One key with its value: {"key":..,"value":..,"media_type":..,...}. `end` and `vectors` may be null.
 std::string value_document(const key_value& item, const item_end* end = nullptr,
-                           const item_vectors* vectors = nullptr);
+                           const item_vectors* vectors = nullptr, vector_format format = {});
 /// `end` is what the write said about the end of the key. `previous`: it asked for the previous value.
 std::string put_document(std::string_view key, const command_result& result, const key_end& end = {},
                          bool previous = false);
@@ -65,10 +66,15 @@ struct search_view {
   bool paged = false;     ///< there is a member "cursor", null on the last page
   bool continued = false; ///< the request had a cursor, so the first page decided about values
   bool html = false;      ///< each highlight has a member "html"
+  // The first page decides about these two. Later ones show what their hits have.
+  bool passages = false;
+  bool vectors = false;
+  vector_format format = {};
 
   explicit search_view(const search_request& request)
       : values(request.values), highlights(request.highlights), paged(request.paged),
-        continued(!request.cursor.empty()) {}
+        continued(!request.cursor.empty()), passages(!continued && request.passages != 0),
+        vectors(!continued && request.include_vectors) {}
 };
 /// Precondition: the code of `result` is ok.
 std::string search_document(const search_view& view, const search_result& result);

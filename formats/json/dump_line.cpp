@@ -3,14 +3,12 @@
 #include "command/codec.hpp"
 #include "command/key_ranges.hpp"
 #include "command/limits.hpp"
-#include "command/vectors.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/json.hpp"
 #include "formats/json/text.hpp"
 #include "formats/json/transaction.hpp"
 
 #include <algorithm>
-#include <span>
 
 namespace troupe::net {
 
@@ -114,21 +112,11 @@ result<put_operation> put_again(const scan_line& line) {
 
 /// Precondition: the line has a vector.
 result<put_embedding_operation> embed_again(const scan_line& line, std::string key) {
-  const error bad{errc::invalid_argument,
-                  "\"vector\" is an array of numbers or null, and \"further_vectors\" has up to " +
-                      std::to_string(limits::passages_max - 1) + " arrays of the same length"};
-  if (line.vector->tag != json_node::kind::vector) return bad;
-  passage_vectors all{{{}}, line.vector->numbers};
-  if (line.further_vectors) {
-    const auto& rows = *line.further_vectors;
-    if (rows.tag != json_node::kind::array || rows.children.size() >= limits::passages_max) return bad;
-    for (const auto& row : rows.children) {
-      if (row.numbers.size() != line.vector->numbers.size()) return bad;
-      all.passages.emplace_back();
-      all.vectors.insert(all.vectors.end(), row.numbers.begin(), row.numbers.end());
-    }
-  }
-  return put_embedding_operation{std::move(key), {}, {}, embedding_outcome::embedded, encode_vectors(all)};
+  if (line.vector->tag != json_node::kind::vector)
+    return error{errc::invalid_argument, "\"vector\" is an array of numbers, {\"base64\": ...} or null"};
+  auto all = read_vectors(line.vector, line.further_vectors);
+  if (!all) return all.error();
+  return put_embedding_operation{std::move(key), {}, {}, embedding_outcome::embedded, *std::move(all)};
 }
 
 /// A line that was written by hand is an item of a bulk.
@@ -170,19 +158,20 @@ result<line_write> read_dump_line(std::string_view line) {
   return error{errc::invalid_argument, detail.substr(detail.starts_with(place) ? place.size() : 0)};
 }
 
-std::string dump_line_document(const key_value& item, const item_end* end, const item_vectors* vectors) {
+std::string dump_line_document(const key_value& item, const item_end* end, const item_vectors* vectors,
+                               vector_format format) {
   const auto text = item.value.view();
   if (item.type != media_type::json || !check_json(text, json_depth_any))
-    return value_document(item, end, vectors);
+    return value_document(item, end, vectors, format);
   const auto value = read_line_value(text);
   if (!value) {
     // An object like {"base64":"?"}. As base64 itself it can be read again.
     auto encoded = item;
     encoded.value = blob{json_object([&](json_writer& out) { out.add("base64", to_base64(text)); })};
-    return value_document(encoded, end, vectors);
+    return value_document(encoded, end, vectors, format);
   }
   return json_object([&](json_writer& out) {
-    add_item(out, item, false, end, vectors);
+    add_item(out, item, false, end, vectors, format);
     if (value->type == media_type::bytes || compact_value(*value) != text) out.add("exact", text);
   });
 }

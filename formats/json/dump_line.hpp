@@ -5,6 +5,7 @@
 #include "base/result.hpp"
 #include "command/outcome.hpp"
 #include "command/query.hpp"
+#include "formats/json/vectors.hpp"
 
 #include <string>
 #include <string_view>
@@ -22,6 +23,7 @@ struct line_write {
 result<line_write> read_dump_line(std::string_view line);
 /// The envelope of a value. JSON with blanks between its tokens, or with more escapes than necessary, is
 /// there a second time, as the string "exact".
-std::string dump_line_document(const key_value& item, const item_end* end, const item_vectors* vectors);
+std::string dump_line_document(const key_value& item, const item_end* end, const item_vectors* vectors,
+                               vector_format format);
 
 } // namespace troupe::net

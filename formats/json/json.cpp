@@ -212,7 +212,7 @@ private:
       auto& row = node.children.emplace_back();
       return (cursor_.sees('[') ? read_vector(row) : read(row, depth) && unpack_vector(row)) &&
              (row.tag == json_node::kind::vector ||
-              fail("\"further_vectors\" holds something that is not an array"));
+              fail("\"further_vectors\" holds something that is not an array or {\"base64\": ...}"));
     });
   }
 

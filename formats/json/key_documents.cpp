@@ -1,29 +1,11 @@
 // Keys, and what writes did to them, as JSON.
 
-#include "command/vectors.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/ends.hpp"
 
 namespace troupe::net {
 
 namespace {
-
-void add_vectors(json_writer& out, const item_vectors& stored) {
-  if (stored.vectors.empty()) {
-    out.add("vector", nullptr);
-    if (stored.superseded) out.add("vector_superseded", true);
-    return;
-  }
-  const auto dimension = dimension_of(stored.vectors.view());
-  const auto all = decode_vectors(stored.vectors.view(), dimension).value().vectors;
-  out.add("vector", std::span{all}.first(dimension));
-  if (all.size() > dimension)
-    out.member("further_vectors").array([&] {
-      for (std::size_t at = dimension; at < all.size(); at += dimension)
-        out.add(std::span{all}.subspan(at, dimension));
-    });
-  out.add("vector_source", stored.from_client ? "client" : "model");
-}
 
 /// For a result that was not remembered for this retry.
 void add_forgotten_deletion(json_writer& out) {
@@ -33,13 +15,18 @@ void add_forgotten_deletion(json_writer& out) {
 } // namespace
 
 void add_item(json_writer& out, const key_value& item, bool keys_only, const item_end* end,
-              const item_vectors* vectors) {
+              const item_vectors* vectors, vector_format format) {
   out.add("key", json_bytes{item.key});
   if (!keys_only) out.add("value", json_stored{item.value.view(), item.type});
   out.add("media_type", media_type_name(item.type)).add("create_revision", item.create_revision.value);
   out.add("mod_revision", item.mod_revision.value).add("version", item.version);
   if (end) add_expiry(out, *end);
-  if (vectors) add_vectors(out, *vectors);
+  if (!vectors) return;
+  add_vectors(out, vectors->vectors.view(), format);
+  if (!vectors->vectors.empty())
+    out.add("vector_source", vectors->from_client ? "client" : "model");
+  else if (vectors->superseded)
+    out.add("vector_superseded", true);
 }
 
 void add_previous(json_writer& out, const std::optional<key_value>& previous) {
@@ -50,8 +37,9 @@ void add_previous(json_writer& out, const std::vector<key_value>& previous) {
   if (!previous.empty()) out.objects("previous", previous, [&](auto& one) { add_item(out, one, false); });
 }
 
-std::string value_document(const key_value& item, const item_end* end, const item_vectors* vectors) {
-  return json_object([&](json_writer& out) { add_item(out, item, false, end, vectors); });
+std::string value_document(const key_value& item, const item_end* end, const item_vectors* vectors,
+                           vector_format format) {
+  return json_object([&](json_writer& out) { add_item(out, item, false, end, vectors, format); });
 }
 
 std::string put_document(std::string_view key, const command_result& result, const key_end& end,

@@ -32,4 +32,16 @@ result<std::array<json_node*, N>> members(json_node& node, const std::array<std:
   return found;
 }
 
+/// Appends the keys of an array, unless `list` is null.
+inline result<void> read_keys(const json_node* list, const std::string& where,
+                              std::vector<std::string>& into) {
+  if (list && list->tag != json_node::kind::array) return wrong(where, "must be an array of keys");
+  for (std::size_t i = 0; list && i < list->children.size(); ++i) {
+    auto key = read_json_bytes(list->children[i]);
+    if (!key) return wrong(where, "must be an array of keys");
+    into.push_back(*std::move(key));
+  }
+  return {};
+}
+
 } // namespace troupe::net

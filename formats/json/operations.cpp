@@ -2,7 +2,6 @@
 
 #include "base/ascii.hpp"
 #include "command/limits.hpp"
-#include "command/vectors.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/ends.hpp"
 #include "formats/json/media_types.hpp"
@@ -20,14 +19,12 @@ namespace {
 
 using kind = json_node::kind;
 
-/// The vector that a client sends with a value becomes an embedding that the same transaction stores.
-result<put_embedding_operation> read_vector(json_node& node, std::string key, const std::string& where) {
-  if (node.tag != kind::vector)
-    return wrong(where, "\"vector\" must be an array of numbers, {\"base64\": ...} or \"keep\"");
-  put_embedding_operation embedding;
-  embedding.key = std::move(key);
-  embedding.vectors = encode_vectors({{{0, 0}}, std::move(node.numbers)});
-  return embedding;
+/// The vectors that a client sends with a value become an embedding that the same transaction stores.
+result<put_embedding_operation> read_embedding(const json_node* vector, const json_node* further,
+                                               std::string key, const std::string& where) {
+  auto all = read_vectors(vector, further);
+  if (!all) return wrong(where, all.error().detail);
+  return put_embedding_operation{std::move(key), {}, {}, embedding_outcome::embedded, *std::move(all)};
 }
 
 bool says_keep(const json_node* vector) {
@@ -137,7 +134,8 @@ result<void> read_put_in_txn(json_node& node, const std::string& where, const js
 
 result<void> read_merge_patch(json_node& node, const std::string& where, const json_options& options,
                               std::vector<operation>& into) {
-  auto found = members(node, std::array<std::string_view, 3>{"key", "value", "vector"}, where);
+  auto found =
+      members(node, std::array<std::string_view, 4>{"key", "value", "vector", "further_vectors"}, where);
   if (!found) return found.error();
   auto key = read_key((*found)[0], where);
   if (!key) return key.error();
@@ -160,11 +158,12 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
   // The node that is asked lowers the limit to its own.
   into.emplace_back(merge_patch_operation{*key, blob{patch}, limits::command_bytes_max});
   auto* vector = (*found)[2];
-  if (!vector) return {};
-  if (vector->tag != kind::vector)
+  auto* further = (*found)[3];
+  if (!vector && !further) return {};
+  if (vector && vector->tag != kind::vector)
     return wrong(where,
                  "a patch keeps the vector by itself: leave \"vector\" out, or give an array of numbers");
-  return append(read_vector(*vector, *std::move(key), where), into);
+  return append(read_embedding(vector, further, *std::move(key), where), into);
 }
 
 result<void> read_nested(json_node& node, const std::string& where, const json_options& options,
@@ -293,10 +292,12 @@ result<std::string> read_key(json_node* node, const std::string& where) {
 
 result<void> read_put(json_node& node, const std::string& where, const json_options& options,
                       std::vector<operation>& into) {
-  auto found = members(
-      node, std::array<std::string_view, 6>{"key", "value", "media_type", "vector", "ttl", "lease"}, where);
+  auto found = members(node,
+                       std::array<std::string_view, 7>{"key", "value", "media_type", "vector",
+                                                       "further_vectors", "ttl", "lease"},
+                       where);
   if (!found) return found.error();
-  auto [key_node, value, media, vector, ttl, lease] = *found;
+  auto [key_node, value, media, vector, further, ttl, lease] = *found;
   auto key = read_key(key_node, where);
   if (!key) return key.error();
   if (!value) return wrong(where, "\"value\" is missing");
@@ -321,8 +322,11 @@ result<void> read_put(json_node& node, const std::string& where, const json_opti
   if (!end) return end.error();
   into.emplace_back(put_operation{
       .key = *key, .value = blob{value->text}, .type = type, .end = *end, .keep_vector = says_keep(vector)});
-  if (!vector || says_keep(vector)) return {};
-  return append(read_vector(*vector, std::move(*key), where), into);
+  const bool is_new = vector && !says_keep(vector);
+  if (!is_new && !further) return {};
+  if (is_new && vector->tag != kind::vector)
+    return wrong(where, "\"vector\" must be an array of numbers, {\"base64\": ...} or \"keep\"");
+  return append(read_embedding(vector, further, std::move(*key), where), into);
 }
 
 result<increment_operation> read_increment(json_node& node, const std::string& where) {

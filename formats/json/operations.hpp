@@ -14,8 +14,8 @@
 namespace troupe::net {
 
 result<std::string> read_key(json_node* node, const std::string& where);
-/// Reads {"key", "value", "media_type"?, "vector"?, "ttl"? or "lease"?}, an item of a bulk or a put of a
-/// transaction. With a media type, JSON and text can be given as base64.
+/// Reads {"key", "value", "media_type"?, "vector"?, "further_vectors"?, "ttl"? or "lease"?}, an item of a
+/// bulk or a put of a transaction. With a media type, JSON and text can be given as base64.
 result<void> read_put(json_node& node, const std::string& where, const json_options& options,
                       std::vector<operation>& into);
 /// Reads {"key", "by"?, "ttl"? or "lease"?}.

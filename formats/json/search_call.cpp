@@ -165,6 +165,19 @@ std::string set_vectors(search_call& call, std::string_view text) {
   return {};
 }
 
+std::string set_like(search_call& call, std::string_view key) {
+  call.search.like = key;
+  call.search.mode = search_mode::semantic;
+  return {};
+}
+
+std::string set_vector_format(search_call& call, std::string_view text) {
+  const auto format = vector_format_named(text);
+  if (!format) return "must be list or base64";
+  call.format = *format;
+  return call.search.include_vectors || !call.search.cursor.empty() ? "" : "needs include_vectors";
+}
+
 /// A part of a search that has the same text as a parameter and as a member of the body.
 struct scalar {
   std::string_view name;
@@ -177,8 +190,11 @@ struct scalar {
 };
 
 using r = search_request;
+/// They are set in this order: `mode` overrides that of `like`, and `vector_format` looks at earlier ones.
 constexpr std::array scalars{
     scalar{"q", kind::string, set_words<&r::query>},
+    scalar{"like", kind::string, set_like, "search by meaning with the vector of this key, and leave it out",
+           "KEY", read_json_bytes},
     scalar{"mode", kind::string, set_mode,
            "search by words (text), by meaning (semantic), or by both (hybrid)"},
     scalar{"syntax", kind::string, set_syntax,
@@ -221,8 +237,17 @@ constexpr std::array scalars{
            "add partial matches if fewer than this many values have all words; 0: never"},
     scalar{"collation", kind::string, set_words<&r::collation>,
            "sort strings in the alphabetical order of this language: en", "LANGUAGE"},
+    scalar{"passages", kind::number, set_count<&r::passages>,
+           "in semantic and hybrid mode, return this many of the best passages of each hit"},
+    scalar{"ef", kind::number, set_count<&r::ef>,
+           "candidates to keep in the vector graph: more are slower, and miss less"},
+    scalar{"text_fallback", kind::boolean, set_flag<&r::text_fallback>,
+           "in hybrid mode, search by words alone while the model is unavailable"},
+    scalar{"include_vectors", kind::boolean, set_flag<&r::include_vectors>, "return the vectors of each hit"},
+    scalar{"vector_format", kind::string, set_vector_format, "list, or base64 of little-endian float32",
+           "NAME"},
 };
-constexpr std::size_t lists = 7; ///< and objects: the other members of a body
+constexpr std::size_t lists = 8; ///< and objects: the other members of a body
 /// Several searches have these in common.
 constexpr std::array<std::string_view, 4> common_members{"consistency", "min_revision", "timeout", "vectors"};
 
@@ -300,13 +325,13 @@ std::vector<search_option> search_options() {
 
 std::span<const std::string_view> search_parameters() {
   static constexpr auto names =
-      with_scalars({"fields", "select", "facets", "facet_query", "boost", "near", "box"});
+      with_scalars({"fields", "select", "facets", "facet_query", "boost", "near", "box", "keys"});
   return names;
 }
 
 result<void> read_search(json_node& root, search_call& call) {
   static constexpr auto known =
-      with_scalars({"fields", "select", "facets", "vector", "boost", "near", "box"});
+      with_scalars({"fields", "select", "facets", "vector", "boost", "near", "box", "keys"});
   auto found = members(root, known, "the body");
   if (!found) return found.error();
   for (std::size_t i = 0; i < scalars.size(); ++i)
@@ -316,6 +341,8 @@ result<void> read_search(json_node& root, search_call& call) {
   if (auto read = read_names((*found)[1], "select", call.search.select); !read) return read;
   if (auto read = read_names((*found)[4], "boost", call.search.boosts); !read) return read;
   if (auto read = read_places((*found)[5], (*found)[6], call.search); !read) return read;
+  if (const auto* keys = (*found)[7])
+    if (auto read = read_keys(keys, "keys", call.search.keys.emplace()); !read) return read;
   return read_lists((*found)[2], (*found)[3], call.search);
 }
 
@@ -372,6 +399,7 @@ result<void> read_facet_query(std::string_view text, search_request& into) {
 search_view view_of(const search_call& call) {
   search_view view{call.search};
   view.html = call.html;
+  view.format = call.format;
   return view;
 }
 
@@ -393,6 +421,10 @@ result<void> read_search(const std::function<std::optional<std::string_view>(std
   if (const auto given = parameter("facet_query"))
     if (auto read = read_facet_query(*given, call.search); !read) return read;
   if (const auto given = parameter("boost")) call.search.boosts.emplace_back(*given);
+  if (const auto given = parameter("keys")) {
+    auto& keys = call.search.keys.emplace();
+    if (!given->empty()) each_part(*given, [&](std::string_view key) { keys.emplace_back(key); });
+  }
   return read_places(parameter("near"), parameter("box"), call.search);
 }
 

@@ -20,6 +20,7 @@ struct search_call {
   search_request search;
   std::uint32_t timeout_ms = 0;
   bool html = false; ///< highlights are also wanted as HTML
+  vector_format format = {};
 };
 
 /// A member of the body that `troupe search` takes as an option of the same name.

@@ -43,6 +43,12 @@ void add_hit(json_writer& out, const search_view& view, const search_hit& hit) {
   if (hit.pinned) out.add("pinned", true);
   if (view.highlights)
     out.objects("highlights", hit.highlights, [&](auto& one) { add_snippet(out, one, view.html); });
+  if (view.passages || !hit.passages.empty())
+    out.objects("passages", hit.passages, [&](const search_passage& one) {
+      out.add("number", one.number).add("field", or_null(one.field)).add("text", one.text);
+      out.add("begin", one.begin).add("end", one.end).add("score", one.score);
+    });
+  if (view.vectors || !hit.vectors.empty()) add_vectors(out, hit.vectors.view(), view.format);
   if (hit.explanation) out.member("explanation").object([&] { add_explanation(out, *hit.explanation); });
   if (hit.group_count == 0) return;
   out.add("group_count", hit.group_count);
@@ -70,6 +76,7 @@ void add_search_result(json_writer& out, const search_view& view, const search_r
   out.objects("hits", result.hits, [&](auto& hit) { add_hit(out, view, hit); });
   add_revisions(out.add("total", result.total), result);
   if (result.counts_cut) out.add("counts_cut", true);
+  if (result.text_fallback) out.add("text_fallback", true);
   out.add("took_ms", static_cast<double>(result.took_us) / 1000);
   if (!result.facets.empty()) out.member("facets").object([&] { add_facets(out, result.facets); });
   if (!result.facet_stats.empty())

@@ -59,6 +59,7 @@ struct get_answer {
   std::string key;
   std::unique_ptr<const conditions> given; ///< may be null
   bool envelope;
+  vector_format format;
 
   http_response render(const query_result& result) const {
     if (result.code != query_outcome::ok) return render_query_refused(result);
@@ -79,7 +80,7 @@ struct get_answer {
     if (!vectors && given && given->if_none_match && given->if_none_match->includes(tag))
       return {304, {}, std::move(headers), {}, caching};
     if (envelope) {
-      auto response = json_response(200, value_document(*found, end, vectors), std::move(headers));
+      auto response = json_response(200, value_document(*found, end, vectors, format), std::move(headers));
       response.caching = caching;
       return response;
     }
@@ -129,7 +130,8 @@ struct delete_answer {
 };
 
 parsed<http_call> get_key(route_request& request) {
-  if (auto valid = check_parameters(request.target, {"consistency", "revision", "vectors"}); !valid)
+  if (auto valid = check_parameters(request.target, {"consistency", "revision", "vectors", "vector_format"});
+      !valid)
     return std::move(valid).response();
   auto key = read_key(request);
   if (!key) return std::move(key).response();
@@ -141,7 +143,9 @@ parsed<http_call> get_key(route_request& request) {
   if (!given) return std::move(given).response();
   auto vectors = read_flag(request.target, "vectors");
   if (!vectors) return std::move(vectors).response();
-  get_answer answer{*key, *std::move(given), *vectors || wants_envelope(request.http.accept)};
+  auto format = read_vector_format(request.target);
+  if (!format) return std::move(format).response();
+  get_answer answer{*key, *std::move(given), *vectors || wants_envelope(request.http.accept), *format};
   read_request read{get_query{*std::move(key), *at, *vectors}, *mode};
   return http_call{std::move(read), request.options.timeout_ms, std::move(answer)};
 }

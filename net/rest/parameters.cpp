@@ -33,6 +33,16 @@ parsed<bool> read_flag(const http_target& target, std::string_view name, bool if
   return problem(problems::bad_parameter, std::string{name} + " must be true or false");
 }
 
+parsed<vector_format> read_vector_format(const http_target& target) {
+  const auto given = target.parameter("vector_format");
+  if (!given) return vector_format::list;
+  const auto format = vector_format_named(*given);
+  if (!format) return problem(problems::bad_parameter, "vector_format must be list or base64");
+  if (target.parameter("vectors") != "true")
+    return problem(problems::bad_parameter, "vector_format needs vectors=true");
+  return *format;
+}
+
 parsed<std::uint32_t> read_limit(const route_request& request) {
   const auto given = request.target.parameter("limit");
   if (!given) return request.options.range_limit_default;

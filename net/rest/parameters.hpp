@@ -2,6 +2,7 @@
 
 // Query parameters that several families of routes have.
 
+#include "formats/json/vectors.hpp"
 #include "net/rest/routes.hpp"
 
 #include <initializer_list>
@@ -18,6 +19,8 @@ parsed<consistency> read_mode(const http_target& target);
 parsed<std::optional<revision_t>> read_revision(const http_target& target);
 /// A parameter that is true or false.
 parsed<bool> read_flag(const http_target& target, std::string_view name, bool if_not_given = false);
+/// The parameter `vector_format`, which needs `vectors=true`.
+parsed<vector_format> read_vector_format(const http_target& target);
 
 /// The parameter `limit`: items on one page.
 parsed<std::uint32_t> read_limit(const route_request& request);

@@ -69,12 +69,13 @@ parsed<void> continue_from(std::string_view text, requested_range& range, std::u
 
 /// more() adds the members between "items" and "revision".
 template <class More>
-http_response page_response(const query_result& result, bool keys_only, More more) {
+http_response page_response(const query_result& result, bool keys_only, vector_format format, More more) {
   auto body = json_object([&](json_writer& out) {
     out.member("items").array([&] {
       for (std::size_t i = 0; i < result.items.size(); ++i)
-        out.object(
-            [&] { add_item(out, result.items[i], keys_only, result.end_of(i), result.vectors_of(i)); });
+        out.object([&] {
+          add_item(out, result.items[i], keys_only, result.end_of(i), result.vectors_of(i), format);
+        });
     });
     more(out);
     out.add("revision", result.revision.value);
@@ -88,6 +89,7 @@ struct range_answer {
   std::uint32_t check; ///< range_check() of the first page, for the next cursor
   bool keys_only;
   bool reverse;
+  vector_format format;
 
   std::string cursor_after(const std::string& last, revision_t revision) const {
     range_cursor next{revision, start, end, reverse, check};
@@ -102,7 +104,7 @@ struct range_answer {
     if (result.code != query_outcome::ok) return render_query_refused(result);
     std::optional<std::string> cursor;
     if (result.more && !result.items.empty()) cursor = cursor_after(result.items.back().key, result.revision);
-    return page_response(result, keys_only, [&](json_writer& out) {
+    return page_response(result, keys_only, format, [&](json_writer& out) {
       out.add("cursor", cursor);
       if (result.count) out.add("count", *result.count);
     });
@@ -135,7 +137,7 @@ struct matches_answer {
     const bool keys_only = page.keys_only;
     auto body = json_object([&](json_writer& out) {
       out.objects("items", found, [&](std::size_t i) {
-        add_item(out, result.items[i], keys_only, result.end_of(i), result.vectors_of(i));
+        add_item(out, result.items[i], keys_only, result.end_of(i), result.vectors_of(i), asked->page.format);
       });
       out.add("cursor", cursor).add("revision", result.revision.value);
     });
@@ -179,7 +181,7 @@ struct directories_answer {
     std::optional<std::string> cursor;
     if (result.more)
       cursor = std::string{directory_cursor_mark} + write_cursor({{}, result.next_start, {}, false, check});
-    return page_response(result, keys_only, [&](json_writer& out) {
+    return page_response(result, keys_only, {}, [&](json_writer& out) {
       out.objects("directories", result.directories,
                   [&](auto& one) { out.add("prefix", json_bytes{one.prefix}).add("count", one.keys); });
       out.add("cursor", cursor);
@@ -221,7 +223,7 @@ parsed<http_call> get_range(route_request& request) {
   // A single "key" selects another route (net/rest/api.cpp).
   if (auto valid = check_parameters(target, {"key", "prefix", "start", "end", "limit", "cursor", "keys_only",
                                              "reverse", "count", "delimiter", "consistency", "revision",
-                                             "vectors", "contains"});
+                                             "vectors", "vector_format", "contains"});
       !valid)
     return std::move(valid).response();
   auto range = read_range(target);
@@ -234,6 +236,8 @@ parsed<http_call> get_range(route_request& request) {
   if (!count) return std::move(count).response();
   auto vectors = read_flag(target, "vectors");
   if (!vectors) return std::move(vectors).response();
+  auto format = read_vector_format(target);
+  if (!format) return std::move(format).response();
   if (*vectors && *count == count_mode::only)
     return problem(problems::bad_parameter,
                    "a count alone has no vectors; give a limit for a page with its count");
@@ -251,7 +255,7 @@ parsed<http_call> get_range(route_request& request) {
     if (auto valid = continue_from(*cursor, *range, check, *at); !valid) return std::move(valid).response();
   }
 
-  range_answer answer{range->start, range->end, check, *keys_only, range->reverse};
+  range_answer answer{range->start, range->end, check, *keys_only, range->reverse, *format};
   range_query query;
   query.start = std::move(range->start);
   query.end = std::move(range->end);

@@ -61,7 +61,7 @@ TEST(check_search, holds_every_part_against_its_limit) {
   EXPECT_EQ(fault_of_changed([](auto& r) { r.offset = UINT32_MAX; }), "offset");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.query.assign(search_query_bytes_max, 'q'); }), "");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.query.assign(search_query_bytes_max + 1, 'q'); }), "q");
-  EXPECT_EQ(fault_of_changed([](auto& r) { r.filter.assign(search_query_bytes_max + 1, 'q'); }), "filter");
+  EXPECT_EQ(fault_of_changed([](auto& r) { r.filter.assign(search_filter_bytes_max + 1, 'q'); }), "filter");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.prefix.assign(key_bytes_max + 1, 'q'); }), "prefix");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.vector.resize(vector_dimension_max); }), "");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.vector.resize(vector_dimension_max + 1); }), "vector");

@@ -107,6 +107,20 @@ inline std::vector<command> rich_commands() {
   return all;
 }
 
+/// Commands of format version 19, each for one reason.
+inline std::vector<command> model_commands() {
+  embedding_model named{embedding_provider::http, "m@1", 2};
+  named.alias = "other";
+  const auto with = [](const std::string& name, const embedding_model& model) {
+    return command{{}, {}, collection_change{name, collection_settings{.prefix = name, .model = model}}};
+  };
+  return {with("k", client_vectors(2, vector_metric::l2)),
+          with("n", named),
+          with("r", {}),
+          {{}, {}, set_embedding{named}},
+          {{}, {}, collection_change{"r", std::nullopt, true}}};
+}
+
 inline command_result some_rich_result() {
   auto leased = some_key_value();
   leased.lease = lease_id{7};
@@ -235,6 +249,28 @@ inline search_result some_found() {
           .detail = "why",
           .begin = 1,
           .end = 2};
+}
+
+/// Searches of feature level 22, each for one reason.
+inline std::vector<search_request> retrievals() {
+  std::vector<search_request> all(8);
+  all[0].passages = 3;
+  all[1].like = "k";
+  all[2].include_vectors = true;
+  all[3].keys.emplace();
+  all[4].keys.emplace(2, "k");
+  all[5].ef = 200;
+  all[6].text_fallback = true;
+  all[7].further = {all[0]};
+  return all;
+}
+
+inline search_result some_retrieved() {
+  auto found = some_found();
+  found.hits[0].passages = {{1, "title", "door", 6, 10, 0.5}, {0, "", "a", 0, 1, 0.25}};
+  found.hits[0].vectors = encode_vectors(some_vectors());
+  found.text_fallback = true;
+  return found;
 }
 
 inline std::vector<request> requests() {

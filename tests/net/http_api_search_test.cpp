@@ -260,12 +260,13 @@ TEST_F(http_api_search_test, is_ready_when_the_index_has_caught_up) {
 TEST_F(http_api_search_test, the_status_has_the_state_of_the_index) {
   cluster_status status;
   status.search = {true, true, false, revision_t{5}, revision_t{4}, 10, 20, 3, "m@1"};
+  status.search.vectors_waiting = 7;
   const auto document =
       json::parse(accepted(get("/v1/cluster")).renderer.render(status).body.view()).as_object();
   EXPECT_EQ(
       document.at("search"),
       json::parse(R"({"text_on":true,"vectors_on":true,"ready":false,"indexed_revision":5,"vector_revision":4,
-              "documents":10,"vectors":20,"pending":3,"failed":0,"model":"m@1"})"));
+              "documents":10,"vectors":20,"vectors_waiting":7,"pending":3,"failed":0,"model":"m@1"})"));
 }
 
 TEST_F(http_api_search_test, the_default_syntax_applies_where_a_request_names_none) {

@@ -1,0 +1,43 @@
+// The encodings of collections' models and of retrieval.
+
+#include "command/codec.hpp"
+#include "tests/command/command_samples.hpp"
+
+#include <gtest/gtest.h>
+
+namespace troupe::level_22_tests {
+namespace {
+
+TEST(level_22, commands_and_searches_need_it_and_are_encoded) {
+  for (const auto& c : samples::model_commands()) {
+    const auto bytes = encode_command(c);
+    EXPECT_EQ(level_needed(bytes.view()), levels::collection_models);
+    EXPECT_EQ(decode_command(bytes.view()).value(), c);
+  }
+  for (const auto& search : samples::retrievals()) {
+    const std::vector<request> batch{{1, 500, search}};
+    EXPECT_EQ(level_needed(batch), levels::retrieval);
+    EXPECT_EQ(decode_requests(encode_requests(batch)).value(), batch);
+  }
+}
+
+TEST(level_22, answers_to_older_clients_lack_its_members) {
+  auto status = samples::some_status();
+  collection_listing listing{{{"a", {"a/"}}}};
+  const std::vector<answer> before{{1, samples::some_found()}, {2, status}, {3, listing}};
+  status.search.vectors_waiting = 5;
+  listing.collections[0].settings.model = client_vectors(2);
+  listing.collections[0].model = model_id{7};
+  const std::vector<answer> now{{1, samples::some_retrieved()}, {2, status}, {3, listing}};
+  EXPECT_EQ(decode_answers(encode_answers(now)).value(), now);
+  EXPECT_EQ(encode_answers(now, 21), encode_answers(before, 21));
+}
+
+TEST(level_22, a_hit_with_damaged_vectors_is_refused) {
+  auto found = samples::some_retrieved();
+  found.hits[0].vectors = blob{"damaged"};
+  EXPECT_FALSE(decode_answers(encode_answers({{1, found}})));
+}
+
+} // namespace
+} // namespace troupe::level_22_tests

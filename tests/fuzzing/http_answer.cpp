@@ -48,7 +48,7 @@ net::http_request request_of(std::uint8_t which) {
     return flag ? make(post, "/v1/incr", R"({"key":"k"})") : make(post, "/v1/txn", "{}");
   case 6:
     return make(get, "/v1/search?q=a&paged=true&values=" + word(flag) + "&highlights=" + word(!flag) +
-                         (other_flag ? "&cursor=c" : ""));
+                         (other_flag ? "&cursor=c&vector_format=base64" : ""));
   case 7: return make(get, flag ? "/v1/leases" : "/v1/cluster");
   case 8: return flag ? make(post, "/v1/leases", R"({"ttl":"10s"})") : make(post, "/v1/snapshot");
   case 9:

@@ -36,6 +36,7 @@ void check_call(const net::http_call& call) {
     require(!check_search(*search), "a search is within the limits");
   }
   request sent{1, call.timeout_ms, call.body};
+  if (auto* write = std::get_if<write_request>(&sent.body)) write->checks = {}; // never encoded
   auto back = decode_requests(encode_requests({sent}));
   require(back && back->size() == 1 && back->front() == sent,
           "encoding and decoding leave a request unchanged");
@@ -62,10 +63,9 @@ const net::http_hosts& hosts() {
 const net::http_api& api_of(std::uint8_t which) {
   static const std::vector<net::http_api> nodes = [] {
     std::vector<net::http_api> made;
-    for (std::uint32_t dimension : {0u, 2u, net::api_options::any_dimension}) {
+    for (auto syntax : {search_syntax::plain, search_syntax::query}) {
       net::api_options options;
-      options.vector_dimension = dimension;
-      options.vectors_by_direction = true;
+      options.default_syntax = syntax;
       options.search_on = true;
       made.emplace_back(options);
     }

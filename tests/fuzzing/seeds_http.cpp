@@ -49,6 +49,16 @@ void make_request_seeds(const seed_sink& keep) {
   ask("search-options", "POST /v1/search", json,
       R"({"near":{"lat":1,"lng":2,"radius":"5km"},"boost":["a=1^2"],"sort":"t","collation":"de",)"
       R"("facets":[{"field":"b","query":"x"}]})");
+  ask("search-like",
+      "GET /v1/search?like=a&keys=b,c&passages=2&ef=9&include_vectors=true&vector_format=base64", "", "");
+  ask("search-keys", "POST /v1/search", json,
+      R"({"q":"a","mode":"hybrid","text_fallback":true,"keys":["a",{"base64":"/w=="}]})");
+  ask("bulk-vectors", "POST /v1/bulk", json,
+      R"({"items":[{"key":"a","value":1,"vector":{"base64":"AACAPw=="},)"
+      R"("further_vectors":[[2],{"base64":"AAAAQA=="}]}]})");
+  ask("collection-model", "PUT /v1/collections/c?drop_vectors=true", json, R"({"model":"m"})");
+  ask("collection-vectors", "PUT /v1/collections/c", json,
+      R"({"model":null,"client_vectors":{"dimension":2,"metric":"l2"}})");
   ask("put-ttl", "PUT /v1/kv/k?ttl=30s", json, "1");
   ask("txn-ends", "POST /v1/txn", json,
       R"({"success":[{"put":{"key":"a","value":1,"ttl":"keep"}},{"incr":{"key":"b","lease":7}},)"
@@ -103,6 +113,9 @@ void make_http_seeds(const seed_sink& keep) {
   keep("embedder_answer", "two",
        "\1\1"
        R"({"data":[{"index":1,"embedding":[0.5,-1]},{"index":0,"embedding":[1e1,2]}]})");
+  keep("embedder_answer", "complaint",
+       "\1\1"
+       R"([{"error":{"code":429,"message":"quota","details":[{"retryDelay":"1.5s"}]}}])");
   keep("embedder_answer", "one",
        std::string("\0\2", 2) + R"({"object":"list","data":[{"embedding":[1,2,3]}],"usage":{}})");
 }

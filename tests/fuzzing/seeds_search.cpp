@@ -120,6 +120,10 @@ void make_search_seeds(const seed_sink& keep) {
        "red || !(new=true)\nprice:[1..5, >9] && title:=Red door || tags:!=[`a`] 1<price<2024-03-01 "
        "10:00+01\n\n"
        "_text_match:desc,-\"price\"\n");
+  std::string list;
+  for (int i = 0; i < 300; ++i)
+    list += std::to_string(i) + ',';
+  keep("search_query", "long-list", "*\nprice IN (" + list + "'red', true)\n\n");
   keep("search_query", "array", "*\n[\"price 1 TO 99\", [\"new EXISTS\", \"title: red\"]]\n\n");
   keep("search_options", "places",
        "*\nat:89.9,-179.5,500 km\n80,170,90,-170\nn^1.5\n\n\n"

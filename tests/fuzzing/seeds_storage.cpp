@@ -2,6 +2,7 @@
 #include "raft/handshake_archive.hpp"
 #include "storage/folder/node_id_file.hpp"
 #include "storage/log/wal.hpp"
+#include "tests/command/command_samples.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
 #include "tests/fuzzing/seeds.hpp"
@@ -113,6 +114,14 @@ void make_storage_seeds(const seed_sink& keep) {
   with_collections.apply({{}, {}, raise_feature_level{11}});
   with_collections.apply({{}, {}, collection_change{"shop", collection_settings{"a", true, {"t^2"}}}});
   make_snapshot_seeds(keep, "collections", std::move(with_collections));
+  storage::testing::driver with_models;
+  with_models.apply({{}, {}, raise_feature_level{levels::collection_models}});
+  for (const auto& c : samples::model_commands())
+    with_models.apply(c);
+  with_models.apply(storage::testing::putting("k", "has a vector"));
+  with_models.put_embedding(storage::testing::embedded_as("k", 1, 0.5));
+  with_models.apply(storage::testing::putting("n", "waits"));
+  make_snapshot_seeds(keep, "models", std::move(with_models));
   make_snapshot_seeds(keep, "empty", storage::testing::driver{});
   fault_file_system disk;
   require_success(disk.make_folder("data"), "a folder can be made");

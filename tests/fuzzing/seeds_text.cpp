@@ -37,6 +37,13 @@ metric = "l2"
 
 void make_text_seeds(const seed_sink& keep) {
   keep("cluster_file", "two-nodes", cluster_text());
+  keep("cluster_file", "models", cluster_text() + R"([embedding.models.other]
+provider = "http"
+url = "http://h:2/v1"
+name = "o"
+dimension = 2
+query_members = { input_type = "query" }
+)");
   keep("cluster_file", "tls",
        cluster_text().substr(0, 260) + "[tls]\nca = \"ca.pem\"\ncertificate = \"n.pem\"\nkey = \"k\"\n");
   keep("start_line", "flags",

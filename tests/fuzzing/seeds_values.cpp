@@ -134,6 +134,22 @@ void make_collection_seeds(const seed_sink& keep) {
   keep("commands", "request-places", '\1' + encode_requests({{1, 500, near}}));
 }
 
+void make_retrieval_seeds(const seed_sink& keep) {
+  auto entries = history() + entry_of(0, 1, {{}, {}, raise_feature_level{levels::collection_models}});
+  for (int number = 0; const auto& c : samples::model_commands()) {
+    keep("commands", "model-" + std::to_string(number++), '\0' + std::string(encode_command(c).view()));
+    entries += entry_of(0, 1, c);
+  }
+  keep("apply", "models", entries + entry_of(0, 1, samples::embedding_commands().front()));
+  std::vector<request> searches;
+  for (const auto& one : samples::retrievals())
+    searches.push_back({1, 500, one});
+  keep("commands", "request-retrieval", '\1' + encode_requests(searches));
+  const auto found = encode_answers({{1, samples::some_retrieved()}}, levels::retrieval);
+  keep("commands", "answer-retrieval", '\2' + found);
+  keep("http_answer", "retrieval", '\x2a' + found);
+}
+
 } // namespace
 
 void make_value_seeds(const seed_sink& keep) {
@@ -174,6 +190,7 @@ void make_value_seeds(const seed_sink& keep) {
   make_collection_seeds(keep);
   make_level_9_seeds(keep);
   make_rich_seeds(keep);
+  make_retrieval_seeds(keep);
   keep("apply", "every-command", every);
   keep("apply", "history", history());
   std::string proposals = entry_of(0, 1, {{}, {}, raise_feature_level{2}});

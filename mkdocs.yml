@@ -49,6 +49,7 @@ nav:
       - guides/coordination.md
       - guides/search.md
       - guides/semantic-search.md
+      - guides/retrieval.md
       - guides/collections.md
       - guides/tuning-search.md
       - guides/import.md

@@ -56,23 +56,24 @@ private:
 
   void walk(std::size_t depth) {
     const auto among = documents_of(left_, p_.slots(), p_.pacing);
-    const auto hits = nearest_among(p_, depth, &among).value();
+    const auto hits = nearest_among(p_, depth, &among, true).value();
     ceiling_ = hits.back().score;
     offer_nearest(hits);
   }
 
   void offer_nearest(std::span<const vector_hit> hits) {
     slot_set matching(p_.slots().end());
+    are_nearest_ = true;
     for (const auto& hit : hits) {
       p_.pacing.spend(50);
-      known_[hit.doc] = hit;
       if (const auto s = p_.slot_of(hit.doc); of_.scores.some.contains(s))
         matching.insert(s);
       else if (left_.contains(s))
         offer(s, {});
     }
     offer_matches(std::move(matching), false);
-    known_.clear();
+    compare_waiting();
+    are_nearest_ = false;
   }
 
   /// `skips`: none of them is exact or above the ceiling, so their text score alone may rule them out.
@@ -122,8 +123,9 @@ private:
     c.known.similarity = similarity;
     c.hit.score = of_.scores.score_of(c.known);
     if (is_full() && c.hit.score < best_.front().score) return false;
+    if (!is_full() || c.hit.score > best_.front().score) return true;
     set_order_values(c.hit);
-    return !is_full() || scores_better(c.hit, best_.front());
+    return scores_better(c.hit, best_.front());
   }
 
   void offer(slot_t s, evidence e) {
@@ -135,9 +137,7 @@ private:
                 of_.by_words.contains(s) ? -HUGE_VAL : of_.near.floor};
     if (!of_.with_vector.contains(s)) {
       if (enters(c, std::nullopt)) keep(std::move(c.hit));
-    } else if (const auto known = known_.find(c.hit.doc); known != known_.end()) {
-      finish(c, known->second);
-    } else if (enters(c, std::max(ceiling_, c.floor))) {
+    } else if (are_nearest_ || enters(c, std::max(ceiling_, c.floor))) {
       waiting_.push_back(std::move(c));
       if (waiting_.size() == compared_at_once) compare_waiting();
     }
@@ -161,6 +161,7 @@ private:
   }
 
   void keep(ranked_hit r) {
+    set_order_values(r);
     best_.push_back(std::move(r));
     std::push_heap(best_.begin(), best_.end(), scores_better);
     if (best_.size() <= depth_) return;
@@ -173,7 +174,7 @@ private:
   slot_set left_; ///< not yet offered or ruled out
   std::size_t depth_;
   double ceiling_; ///< of the similarities of those
-  absl::flat_hash_map<doc_id, vector_hit> known_;
+  bool are_nearest_ = false;       ///< those that are offered now may be above the ceiling
   std::vector<candidate> waiting_; ///< to be compared with the query
   hit_list best_;                  ///< a heap with the worst on top
 };

@@ -163,7 +163,7 @@ ranked_result rank_by_fusion(const search_plan& p, const meaning_scale& scale, n
 
 or_refusal<ranked_result> rank_by_meaning(const search_plan& p, const meaning_scale& scale) {
   const bool is_fused = p.wants_text() || p.boosts.factors || !p.order.keys.empty() || needs_all_matches(p);
-  auto near = find_nearest(p, is_fused ? walk_depth(p, page_end(p.request)) : page_end(p.request));
+  auto near = find_nearest(p, is_fused ? walk_depth(p, page_end(p.request)) : page_end(p.request), is_fused);
   if (!near) return bad_search("vector", near.error().detail);
   const bool is_cut = near->is_cut;
   auto out = is_fused ? rank_by_fusion(p, scale, std::move(*near)) : rank_by_similarity(p, std::move(*near));

@@ -37,10 +37,12 @@ const doc_set* allowed_documents(const search_plan& p);
 std::size_t walk_depth(const search_plan& p, std::size_t depth);
 
 // The errors of these are those of vector_index::search.
-result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t depth, const doc_set* among);
+result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t depth, const doc_set* among,
+                                              bool estimates = false);
 /// The values whose similarities decide what is relevant. They need not pass the filter.
 result<std::vector<vector_hit>> relevant_range(const search_plan& p);
 /// With a floor the number of hits is not `depth`, because what is counted must not depend on the page.
-result<nearest_values> find_nearest(const search_plan& p, std::size_t depth);
+/// Only without one does `estimates` apply.
+result<nearest_values> find_nearest(const search_plan& p, std::size_t depth, bool estimates);
 
 } // namespace troupe::search

@@ -199,7 +199,7 @@ bool vector_graph::impl::rescore(const target& to, const sufficiency& suffices,
 
 bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_filter& filter,
                           std::size_t work_max, graph_walk& walk, std::vector<neighbour>& found,
-                          const sufficiency& suffices) const {
+                          const sufficiency& suffices, bool estimates) const {
   found.clear();
   if (size() == 0 || ef == 0) return true;
   impl::target to{query, impl_->settings.distance};
@@ -207,7 +207,9 @@ bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_fi
     return impl_->explore(to, impl_->descend(to, 0), 0, ef, filter, work_max, walk, found);
   };
   if (!explore()) return false;
-  if (impl_->rescore(to, suffices, found)) return true;
+  std::vector<neighbour> sample;
+  if (estimates && !found.empty()) sample = {found.front(), found[found.size() / 2], found.back()};
+  if (estimates ? impl_->rescore(to, {}, sample) : impl_->rescore(to, suffices, found)) return true;
   to.is_exact = true;
   return explore();
 }

@@ -74,9 +74,11 @@ public:
   /// its function is null), and writes them to `found`, nearest first, replacing its contents. Returns false,
   /// with an incomplete `found`, when it has compared more than about `work_max` vectors. The walk goes by
   /// int8, but the distances in `found` are those of the floats. A vector is left out unread if int8
-  /// proves it farther than those that suffice.
+  /// proves it farther than those that suffice. With `estimates`, they are those of int8 where a sample shows
+  /// them to be close.
   bool search(const vector_probe& query, std::size_t ef, const id_filter& filter, std::size_t work_max,
-              graph_walk& walk, std::vector<neighbour>& found, const sufficiency& suffices = {}) const;
+              graph_walk& walk, std::vector<neighbour>& found, const sufficiency& suffices = {},
+              bool estimates = false) const;
 
   /// Without the floats.
   std::uint64_t memory_bytes() const;

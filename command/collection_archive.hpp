@@ -50,7 +50,11 @@ void serialize_later_settings(Archive& ar, collection_settings& v, unsigned leve
   ar& v.rules;
   ar& v.collation;
   if (level >= levels::html_text) ar& v.html_text;
-  if (level >= levels::collection_models) ar& v.model;
+  if (level < levels::collection_models) return;
+  // As any optional, but the archive of a snapshot does not know the level.
+  bool has_model = v.model.has_value();
+  ar& has_model;
+  if (has_model) serialize(ar, v.model ? *v.model : v.model.emplace(), level);
 }
 template <class Archive>
 void serialize(Archive& ar, collection_settings& v, unsigned level) {

@@ -19,11 +19,11 @@ namespace troupe {
 
 struct write_warnings; // command/write_warnings.hpp
 
-/// A write: an encoded command (command/codec.hpp). These bytes go into the log, unless `embed` adds vectors.
 /// Which vectors of a write have to fit. Otherwise a value is stored without its vector, and the result says
 /// so.
 enum class checked_vectors : std::uint8_t { none, of_collections, all };
 
+/// A write: an encoded command (command/codec.hpp). These bytes go into the log, unless `embed` adds vectors.
 struct write_request {
   blob command;
   /// The asked node embeds the values before it proposes the write, so that semantic searches find them as

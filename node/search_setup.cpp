@@ -185,9 +185,7 @@ write_reviewer reviewer_of(const config::search_settings& s) {
 std::variant<search_setup, cannot_start> prepare_search(const config::node_config& config) {
   auto& s = config.search;
   search_setup out;
-  auto tables = config.embedding_models;
-  tables[""] = config.embedding;
-  for (const auto& [alias, table] : tables) {
+  for (const auto& [alias, table] : config.all_models()) {
     auto one = prepare_model(table, config);
     if (!one) return cannot_start{exit_code::refused, config::for_model(alias, one.error().detail)};
     one->embedder.model.alias = alias;

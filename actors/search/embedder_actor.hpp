@@ -88,6 +88,7 @@ struct embedder_state {
   std::int64_t next_level_notice_ms = 0; ///< 0: the log has not said yet that the model waits for a level
   std::size_t sync_writes = 0;
   std::size_t sync_bytes = 0;
+  std::map<embed_worker_actor, std::size_t> sync_load; ///< of those writes, by the model that they wait for
   answer_collector answers;
 };
 using embedder_pointer = embedder_actor::stateful_pointer<embedder_state>;

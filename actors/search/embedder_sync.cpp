@@ -138,6 +138,13 @@ void embed(embedder_pointer self, const shared_write& w, model_shares shares) {
   auto& s = self->state;
   if (shares.empty()) return propose(self, w);
   auto next = shares.extract(shares.begin());
+  // Each model has its share of both limits, so that one that hangs leaves room for the others.
+  const auto& o = s.options;
+  const auto charge = std::max(w->bytes, o.sync_bytes_max / o.sync_writes_max);
+  auto* load = &s.sync_load[next.key()];
+  if (o.write_workers.size() > 1 && *load > 0 && *load + charge > o.sync_bytes_max / o.write_workers.size())
+    return refuse(self, w, refusal_kind::overloaded, "too many writes wait for this model; not applied");
+  *load += charge;
   auto& texts = next.mapped().texts;
   texts.deadline_ms = w->deadline_ms;
   texts.role = search::text_role::write;
@@ -145,6 +152,7 @@ void embed(embedder_pointer self, const shared_write& w, model_shares shares) {
   self->request(next.key(), timeout, std::move(texts))
       .then(
           [=, puts = std::move(next.mapped().puts)](embedded_texts& answer) mutable {
+            *load -= charge;
             for (std::size_t i = 0; i < puts.size(); ++i) {
               auto& a = answer.attempts[i];
               if (a.result == attempt_result::failed)
@@ -158,6 +166,7 @@ void embed(embedder_pointer self, const shared_write& w, model_shares shares) {
             embed(self, w, std::move(shares));
           },
           [=](const caf::error& why) {
+            *load -= charge;
             refuse(self, w, refusal_kind::overloaded, "not applied: " + embedding_failure(why));
           });
 }

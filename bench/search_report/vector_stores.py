@@ -5,7 +5,6 @@
 import base64
 import contextlib
 import os
-import re
 import shutil
 import struct
 import subprocess
@@ -31,6 +30,7 @@ class TroupeStore:
     def __init__(self, system: Troupe) -> None:
         self._node, self._connection = system.leader, KeptConnection(system.port)
         self.sends_lists = False
+        self._ef = 64
 
     def cpu_seconds(self) -> float:
         return float(processor.seconds(self._node.process.pid))
@@ -47,26 +47,19 @@ class TroupeStore:
             revision = self._connection.post_patiently("/v1/bulk", {"items": [
                 {"key": str(i), "value": {"team": i % GROUPS}, "vector": self._json(vectors[i])}
                 for i in numbers]})["revision"]
-        self._revision = revision
-        self._wait_for_graph()
 
-    def _wait_for_graph(self) -> None:
         def is_complete() -> bool:
             now = self._node.metrics()
-            return now["troupe_search_vector_revision"] >= self._revision and not now["troupe_search_vectors_waiting"]
+            return now["troupe_search_vector_revision"] >= revision and not now["troupe_search_vectors_waiting"]
 
         wait_until(is_complete, 1_800, "all vectors are in the graph", pause_max=0.2)
 
     def set_ef(self, ef: int) -> None:
-        self._node.terminate(60)
-        path = self._node.config_path
-        path.write_text(re.sub(r"hnsw_ef = \d+", f"hnsw_ef = {ef}", path.read_text()))
-        self._node.start().wait_ready(120)
-        self._wait_for_graph()
-        self._connection = KeptConnection(self._node.http_port)
+        self._ef = ef
 
     def search(self, vector: Array, group: int | None = None) -> list[int]:
-        body = {"mode": "semantic", "vector": self._json(vector), "limit": HITS, "values": False, "highlights": False}
+        body = {"mode": "semantic", "vector": self._json(vector), "limit": HITS, "values": False, "highlights": False,
+                "ef": self._ef}
         found = self._connection.post("/v1/search", body if group is None else body | {"filter": f"team={group}"})
         return [int(hit["key"]) for hit in found["hits"]]
 
@@ -134,7 +127,7 @@ class Faiss:
 @contextlib.contextmanager
 def troupe(folder: Path, dimension: int) -> Iterator[TroupeStore]:
     settings = {"embedding": {"provider": "client", "name": "given", "dimension": dimension},
-                "search": {"hnsw_m": M, "hnsw_ef_construction": EF_CONSTRUCTION, "hnsw_ef": 64}}
+                "search": {"hnsw_m": M, "hnsw_ef_construction": EF_CONSTRUCTION}}
     with Troupe(folder, settings, size=1) as system:
         system.cluster.wait_feature_level(16)
         yield TroupeStore(system)

@@ -94,6 +94,10 @@ struct read_view::impl {
   /// of other fields, and only those that a later entry drops.
   const stored_embedding* embedding_of(std::string_view key, const version& v) const {
     const auto& then = collections.model_of(key, model.model);
+    if (then.clients_make_vectors())
+      if (const auto* dropped =
+              embedding->find_dropped(key, v.mod_revision, state.meta.index, then.dimension))
+        return dropped;
     const auto& now = embedding->model_of(key);
     const bool is_same = collections.version() == embedding->collections().version()
                              ? &then != &model.model || embedding->state().id == model.id

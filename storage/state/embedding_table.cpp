@@ -36,6 +36,12 @@ private:
   static const key_probe& key(const key_probe& p) { return p; }
 };
 
+/// A retired embedding whose key got another model by this entry.
+struct dropped_slot : embedding_slot {
+  index_t entry;
+  std::uint32_t dimension;
+};
+
 /// A value that waits for the embedder.
 struct pending_slot {
   revision_t mod_revision;
@@ -96,6 +102,7 @@ struct embedding_table::content {
   absl::btree_set<embedding_slot, compare_embeddings> stored;
   absl::btree_multiset<embedding_slot, compare_embeddings>
       retired; ///< for read views, oldest first; not in bytes()
+  absl::btree_multiset<dropped_slot, compare_embeddings> dropped;                             ///< likewise
   std::map<std::string, absl::btree_set<pending_slot, compare_pending>, std::less<>> pending; ///< by alias
   std::uint64_t failed = 0; ///< of `stored`
 };
@@ -122,6 +129,7 @@ void embedding_table::set(model_id id, embedding_model model, const key_space& k
   state_ = {id, std::move(model)};
   auto& old = *dropped_.emplace_back(std::exchange(content_, std::make_unique<content>()));
   // Collections with a model of their own keep all that they have.
+  std::swap(content_->dropped, old.dropped);
   std::swap(content_->pending, old.pending);
   old.pending.insert(content_->pending.extract(""));
   for (const auto& row : collections_.rows()) {
@@ -194,7 +202,13 @@ outcome embedding_table::replace_collection(const collection_change& change, ind
       return false;
     });
   // A later read view would take them for vectors of the new model.
-  absl::erase_if(content_->retired, [&](const embedding_slot& slot) { return !stays(slot.key.view()); });
+  absl::erase_if(content_->retired, [&](const embedding_slot& slot) {
+    const auto key = slot.key.view();
+    if (stays(key)) return false;
+    content_->dropped.insert(
+        dropped_slot{{compact_key{key}, slot.what, slot.since}, entry, model_before(key).dimension});
+    return true;
+  });
   return outcome::applied;
 }
 
@@ -216,7 +230,7 @@ bool embedding_table::free_some(std::size_t work, const key_space& keys) {
       place = slots.erase(place);
     return slots.empty();
   };
-  if (keys.read_views() == 0 && !free_all(content_->retired)) return true;
+  if (keys.read_views() == 0 && !(free_all(content_->retired) && free_all(content_->dropped))) return true;
   while (!dropped_.empty()) {
     auto& stored = dropped_.back()->stored;
     for (auto place = stored.begin(); place != stored.end(); place = stored.erase(place)) {
@@ -313,6 +327,16 @@ const stored_embedding* embedding_table::find_for_view(std::string_view key, rev
   for (auto [first, slot] = content_->retired.equal_range(key_probe{key}); slot != first;)
     if ((--slot)->belongs_to(mod_revision)) return &slot->what;
   return nullptr;
+}
+
+const stored_embedding* embedding_table::find_dropped(std::string_view key, revision_t mod_revision,
+                                                      index_t view, std::uint32_t dimension) const {
+  const dropped_slot* found = nullptr;
+  for (auto [slot, end] = content_->dropped.equal_range(key_probe{key}); slot != end; ++slot)
+    if (slot->entry > view && slot->dimension == dimension && slot->belongs_to(mod_revision) &&
+        (!found || found->entry == slot->entry))
+      found = &*slot;
+  return found ? &found->what : nullptr;
 }
 
 revision_t embedding_table::vector_revision(revision_t newest) const {

@@ -86,6 +86,9 @@ public:
   /// As find(), and also the vectors that a client had stored for a value of an open read view: nobody could
   /// make them again for a backup.
   const stored_embedding* find_for_view(std::string_view key, revision_t mod_revision) const;
+  /// The vectors of a client that a change of a collection has dropped after the entry of a read view.
+  const stored_embedding* find_dropped(std::string_view key, revision_t mod_revision, index_t view,
+                                       std::uint32_t dimension) const;
   /// As state_machine::vector_revision; `newest` is the revision of the key space.
   revision_t vector_revision(revision_t newest) const;
   vector_revisions vector_revision_by_model() const;

@@ -401,6 +401,25 @@ TEST_F(embedder_sync, is_refused_when_no_vector_can_be_had) {
   }
 }
 
+TEST_F(embedder_sync, a_model_that_hangs_leaves_room_for_the_others) {
+  const probe hanging{s};
+  auto o = options_of(test_model());
+  o.sync_writes_max = 2;
+  auto far = test_model();
+  far.alias = "far";
+  o.write_workers = {{far, hanging.as<embed_worker_actor>()}};
+  start(o);
+  lead();
+  settle();
+  apply({{}, {}, raise_feature_level{levels::collection_models}});
+  apply({{}, {}, collection_change{"far", {{.prefix = "far/", .model = far}}}});
+  write(putting_text("far/1", "one"));
+  write(putting_text("far/2", "two"));
+  EXPECT_EQ(refused().value().kind, refusal_kind::overloaded);
+  write(putting_text("a", "three"));
+  EXPECT_EQ(proposed().size(), 1u);
+}
+
 TEST_F(embedder_sync, is_bounded_in_bytes_and_in_texts) {
   auto o = options_of(test_model());
   o.sync_bytes_max = 1'000;

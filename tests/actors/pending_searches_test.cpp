@@ -17,7 +17,7 @@ protected:
   }
   std::vector<std::uint64_t> ready(index_progress now) {
     std::vector<std::uint64_t> ids;
-    for (auto& s : pending.ready(now))
+    for (auto& s : pending.ready(now, {}))
       ids.push_back(s.id);
     return ids;
   }
@@ -55,12 +55,10 @@ TEST_F(pending_searches_test, an_index_that_is_being_built_answers_nothing) {
 
 TEST_F(pending_searches_test, vectors_have_to_come_as_far_as_the_text_was_and_not_farther) {
   pending.add(index_t{4}, search(1, {}, true));
-  EXPECT_TRUE(pending.wants_vectors());
   EXPECT_EQ(ready(at(3, 10, 10)), ids{}) << "the text is not there yet";
   EXPECT_EQ(ready(at(4, 12, 10)), ids{}) << "now the vectors have to reach 12";
   EXPECT_EQ(ready(at(9, 50, 11)), ids{});
   EXPECT_EQ(ready(at(9, 90, 12)), ids{1}) << "later writes do not count";
-  EXPECT_FALSE(pending.wants_vectors());
 }
 
 TEST_F(pending_searches_test, deadlines_empty_it) {

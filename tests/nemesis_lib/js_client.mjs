@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "../../client/js/dist/esm/index.js";
 
 const COLLECTIONS_LEVEL = 11;
+const MODELS_LEVEL = 22;
 const PREFIX = "js/doc/";
 // Enough for the nodes to save their vector graphs within seconds.
 const DOCUMENTS = 50;
@@ -34,6 +35,9 @@ let round = 0;
 while (!stopping) {
   assert.equal(await db.incr("js/count"), ++round, "each write is applied once");
   assert.equal((await events.next()).value.value, round, "the watch shows each write once");
+  // From then on the collection has the stored vectors as its own.
+  if ((await db.cluster()).featureLevel >= MODELS_LEVEL)
+    await db.collections.put("js", { prefix: PREFIX, clientVectors: { dimension: 2, metric: "l2" } });
   await writeAndSearch(round);
   await sleep(50);
 }

@@ -182,7 +182,8 @@ void access_gate::decide(waiting_request& w) {
   w.what.from.unix_ms += w.due.elapsed_ms(ctx_.now_ms); // the token has aged
   if (auto why = check(w.what)) return deny(ctx_, w.what, w.caller, *std::move(why));
   if (auto why = unfit_vectors(ctx_, w.what))
-    return ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
+    return why->kind == refusal_kind::invalid ? ctx_.answers.refuse(w.caller, w.what.id, *std::move(why))
+                                              : deny(ctx_, w.what, w.caller, *std::move(why));
   pass_(w.what, w.caller);
 }
 

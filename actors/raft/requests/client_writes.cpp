@@ -105,6 +105,7 @@ void client_writes::accept(const request& r, const write_request& w, const answe
                                                                : std::move(command);
   p.computed_bytes = computed_bytes_of(w.command.view());
   p.warnings = w.warnings;
+  p.warns_of_vectors = w.checks == checked_vectors::all;
   p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
@@ -220,6 +221,10 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     auto w = pending_.remove(number);
     if (!w) continue;
     if (w->warnings && result.code == outcome::applied) add_warnings(*w->warnings, result);
+    if (w->warns_of_vectors &&
+        std::ranges::count(result.results, operation_result{put_embedding_result{false}}) > 0)
+      result.warnings.emplace_back(
+          "a vector was not stored, because its key is gone or its model has just changed");
     bool forgotten = result.code == outcome::proposal_forgotten;
     if (forgotten) pending_.renew_numbers();
     // A copy that was refused because the session table is full says nothing about another copy of the same
@@ -229,6 +234,8 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
       ctx_.answers.refuse(w->caller, w->id, outcome_unknown());
     else if (result.code == outcome::denied)
       deny(ctx_, *w);
+    else if (result.code == outcome::drops_vectors) // older clients can cause this outcome, but not decode it
+      ctx_.answers.refuse(w->caller, w->id, not_possible(std::string{explain_refusal(result.code)->text}));
     else
       ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
   }

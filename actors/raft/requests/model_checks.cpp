@@ -2,6 +2,7 @@
 
 #include "command/check_vectors.hpp"
 #include "command/codec.hpp"
+#include "storage/state/permissions.hpp"
 
 namespace troupe {
 
@@ -12,6 +13,8 @@ std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r) 
   const auto fits = check_vectors(std::get<transaction>(decoded.body), write->checks, ctx.facts.collections,
                                   ctx.options.models.front());
   if (fits) return std::nullopt;
+  // The cause would tell of collections that the caller cannot see.
+  if (auto why = authorize(ctx.facts.access, r.from.caller, std::get<transaction>(decoded.body))) return why;
   return refusal{refusal_kind::invalid, 0, fits.error().detail, true};
 }
 

@@ -29,6 +29,7 @@ struct pending_write {
   std::size_t computed_bytes = 0;
   std::shared_ptr<const write_warnings> warnings; ///< for the answer; null: none
   bool of_member = false;                         ///< its caller is member_caller
+  bool warns_of_vectors = false; ///< that were not accepted, because its caller does not see their results
   bool never_held = false;                        ///< it cannot grow the state, and may make room
   phase state = phase::waiting;
   /// How often the write was put into a log or sent to a leader and not refused there. While it is not 0, the

@@ -1,0 +1,125 @@
+"""Collections with models of their own, beside the cluster's."""
+
+import threading
+
+import pytest
+from support.access import ask
+from support.cli import INVALID, NO, Cli, peers
+from support.deadline import wait_until
+from support.embedding_endpoint import Endpoint
+
+LEVEL = 22
+VECTORS = {"photos/1": [1, 0], "photos/2": [0, 2], "songs/1": [1, 0, 0, 0], "songs/2": [0, 0, 0, 5]}
+
+
+@pytest.fixture
+def endpoints():
+    with Endpoint() as near, Endpoint() as far:
+        yield near, far
+
+
+def started(make_cluster, settings, size=1):
+    cluster = make_cluster(size=size, settings=settings).start()
+    cluster.wait_feature_level(LEVEL)
+    return cluster
+
+
+def two_models(near, far):
+    return {**near.settings(), "embedding.models.far": far.settings(name="far letters", timeout="2m")["embedding"]}
+
+
+def search(node, status=200, **body):
+    return ask(node, None, "POST /v1/search", {"mode": "semantic", "timeout": "9s", **body}, status)
+
+
+def keys(node, **body):
+    return [hit["key"] for hit in search(node, **body)["hits"]]
+
+
+def add_client_vectors(node, writer):
+    ask(node, None, "PUT /v1/collections/photos", {"client_vectors": {"dimension": 2}}, 200)
+    ask(node, None, "PUT /v1/collections/songs", {"client_vectors": {"dimension": 4, "metric": "l2"}}, 200)
+    items = [{"key": key, "value": "cab", "vector": vector} for key, vector in VECTORS.items()]
+    ask(writer, None, "POST /v1/bulk", {"items": items}, 200)
+
+
+def check_client_vectors(node):
+    assert keys(node, collection="photos", vector=[0, 1]) == ["photos/2", "photos/1"]
+    assert keys(node, vector=[0, 0, 0, 1]) == ["songs/1", "songs/2"]
+
+
+def test_they_outlast_a_leader_a_backup_and_a_restore(make_cluster, endpoints, tmp_path):
+    near, far = endpoints
+    cluster = started(make_cluster, two_models(near, far), 3)
+    leader, node = cluster.leader(), cluster.follower()
+    add_client_vectors(leader, node)
+    ask(node, None, "PUT /v1/collections/hilfe", {"model": "far"}, 200)
+    wait_until(lambda: node.status()["search"]["model"], 20, "the cluster has its model")
+    items = [{"key": "hilfe/1", "value": "aaa"}, {"key": "notes/1", "value": "bbb"}]
+    ask(node, None, "POST /v1/bulk?embed=sync", {"items": items}, 200)
+    leader.kill()
+    node = cluster.leader()
+    ask(node, None, "PUT /v1/kv/hilfe/2", "ccc", 201)
+    assert keys(node, collection="hilfe", q="c", vectors="wait") == ["hilfe/2", "hilfe/1"]
+    assert keys(node, prefix="notes/", q="b") == ["notes/1"]
+    assert (near.embedded(), far.embedded()) == (["bbb", "b"], ["aaa", "ccc", "c"])
+    assert "the collection hilfe have different models" in search(node, 400, q="a")["detail"]
+    check_client_vectors(node)
+    leader.start().wait_ready(60)
+    check_client_vectors(leader)
+
+    Cli(peers(cluster)).ok("backup", str(tmp_path / "backup"))
+    bare = started(make_cluster, {})
+    Cli(peers(bare)).ok("restore", str(tmp_path / "backup"))
+    node = bare.nodes[0]
+    for _ in range(2):
+        check_client_vectors(node)
+        assert keys(node, collection="hilfe", vector=[0, 0, 1]) == ["hilfe/2", "hilfe/1"]
+        assert "the model far is unavailable" in search(node, 503, collection="hilfe", q="c")["detail"]
+        shown = ask(node, None, "GET /v1/collections/hilfe", status=200)
+        assert shown["model"] == "far" and "unavailable" in shown["warnings"][0]
+        ask(node, None, "PUT /v1/collections/hilfe", shown, 200)
+        ask(node, None, "POST /v1/snapshot", status=200)
+        node.terminate()
+        node.start().wait_ready(60)
+
+
+def test_a_model_that_hangs_holds_up_no_other_and_a_changed_table_embeds_again(make_cluster, endpoints):
+    near, far = endpoints
+    node = started(make_cluster, two_models(near, far)).nodes[0]
+    answers = threading.Event()
+    far.decide = lambda _: answers.wait(60) and None
+    ask(node, None, "PUT /v1/collections/hilfe", {"model": "far"}, 200)
+    ask(node, None, "PUT /v1/kv/hilfe/1", "aaa", 201)
+    wait_until(lambda: far.requests, 20, "the model is asked")
+    ask(node, None, "PUT /v1/kv/notes/1", "bbb", 201)
+    assert keys(node, prefix="notes/", q="b", vectors="wait") == ["notes/1"]
+    answers.set()
+    assert keys(node, collection="hilfe", q="a", vectors="wait") == ["hilfe/1"]
+    node.terminate()
+    node.config_path.write_text(node.config_path.read_text().replace("far letters", "new letters"))
+    node.start().wait_ready(60)
+    wait_until(lambda: far.embedded().count("aaa") == 2, 20, "the value is embedded again")
+    assert keys(node, collection="hilfe", q="a", vectors="wait") == ["hilfe/1"]
+    assert near.embedded() == ["bbb", "b"]
+
+
+@pytest.mark.parametrize("text", [True, False])
+def test_vectors_are_checked_and_dropped_only_on_request(make_cluster, text):
+    cluster = started(make_cluster, {"search": {"text": text}})
+    node, cli = cluster.nodes[0], Cli(peers(cluster))
+    add_client_vectors(node, node)
+    for key, cause in (("photos/3", "the vectors of its collection have 2"), ("other", "does not accept vectors")):
+        refusal = ask(node, None, "POST /v1/bulk", {"items": [{"key": key, "value": 1, "vector": [1]}]}, 400)
+        assert cause in refusal["detail"] and refusal["type"].endswith("bad-body")
+    assert "no such table" in cli.refused("collection", "put", "x", "--model", "far", code=INVALID)
+    assert "--drop-vectors" in cli.refused("collection", "remove", "photos", code=NO)
+    ask(node, None, "PUT /v1/collections/photos", {"client_vectors": None}, 409)
+    cli.ok("collection", "put", "photos", "--language", "german")
+    dump = cli.ok("scan", "--vectors")
+    cli.ok("collection", "put", "photos", "--client-vectors", "7", "--drop-vectors")
+    assert keys(node, collection="photos", vector=[1] * 7) == []
+    assert "have 7" in cli.refused("import", stdin=dump, code=INVALID)
+    ask(node, None, "PUT /v1/collections/photos?drop_vectors=true", {"client_vectors": {"dimension": 2}}, 200)
+    cli.ok("import", stdin=dump)
+    check_client_vectors(node)

@@ -62,8 +62,11 @@ result<void> check_vectors(const transaction& write, checked_vectors which,
       const auto& model = collections.model_of(op.key, of_cluster);
       if (which == checked_vectors::all && !model.clients_make_vectors())
         fits = takes_no_vector(op.key);
-      else if (which == checked_vectors::all || &model != &of_cluster)
+      else if (which == checked_vectors::all)
         fits = check_vectors(op, model);
+      else if (&model != &of_cluster && model.clients_make_vectors())
+        // Zeros pass, because a backup may have them from a former metric.
+        fits = check_vectors(op, client_vectors(model.dimension, vector_metric::l2));
     }
     return !fits;
   });

@@ -27,6 +27,7 @@ struct routed_search {
   deadline due;
   caller_id caller = anonymous_caller;
   std::optional<collections_request> listing = {}; ///< answered in place of `request`, and as fresh
+  bool lacks_vectors = false; ///< it has waited for them in vain, and falls back to words
 };
 
 /// Searches that have to see everything applied up to `index`. The indexer keeps them until its index has

@@ -29,6 +29,8 @@ public:
     user_id user = {};        ///< who searched
     key_ranges readable = {}; ///< for that user then
     bool counts_cut = false;
+    bool text_fallback = false;
+    index_t collections = {}; ///< their version then
     std::uint64_t used = 0; ///< the larger, the later it was last used
     deadline expiry = {};   ///< of results that are not used again
     std::size_t bytes = 0;

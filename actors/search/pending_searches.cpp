@@ -4,6 +4,20 @@
 
 namespace troupe {
 
+namespace {
+
+bool can_do_without_vectors(const search_request& r) {
+  return (r.text_fallback || r.mode == search_mode::text) &&
+         std::ranges::all_of(r.further, can_do_without_vectors);
+}
+
+bool falls_back(const search_request& r) {
+  return can_do_without_vectors(r) &&
+         (r.text_fallback || std::ranges::any_of(r.further, &search_request::text_fallback));
+}
+
+} // namespace
+
 revision_t index_progress::vectors_for(const search_request& request,
                                        const collection_table& collections) const {
   if (by_model.empty() || !collections.has_models()) return vectors;
@@ -16,10 +30,16 @@ revision_t index_progress::vectors_for(const search_request& request,
   };
   const auto* in =
       request.collection.empty() ? collections.of_key(request.prefix) : collections.named(request.collection);
-  count(in);
-  if (!in)
+  if (in || request.like) {
+    count(in ? in : collections.of_key(*request.like));
+  } else if (request.keys) {
+    for (const auto& key : *request.keys)
+      count(collections.of_key(key));
+  } else {
+    count(nullptr);
     for (const auto& row : collections.rows())
       if (row->settings.prefix.starts_with(request.prefix)) count(row.get());
+  }
   for (const auto& other : request.further)
     least = std::min(least, vectors_for(other, collections));
   return std::max(least, vectors);
@@ -27,7 +47,7 @@ revision_t index_progress::vectors_for(const search_request& request,
 
 bool pending_searches::fresh(waiting& w, const index_progress& now, const collection_table& collections) {
   if (!now.ready || now.applied < w.index || now.indexed < w.search.request.min_revision) return false;
-  if (!w.search.request.wait_vectors) return true;
+  if (!w.search.request.wait_vectors || w.search.lacks_vectors) return true;
   if (!w.vectors_wanted) w.vectors_wanted = now.indexed;
   return now.vectors_for(w.search.request, collections) >= *w.vectors_wanted;
 }
@@ -47,6 +67,8 @@ std::vector<routed_search> pending_searches::overdue(std::int64_t now_ms) {
   std::vector<routed_search> out;
   std::erase_if(waiting_, [&](waiting& w) {
     bool over = w.search.due.passed(now_ms);
+    if (w.vectors_wanted && falls_back(w.search.request))
+      w.search.lacks_vectors = w.search.due.elapsed_ms(now_ms) >= w.search.due.end_ms(now_ms) - now_ms;
     if (over) out.push_back(std::move(w.search));
     return over;
   });

@@ -37,7 +37,8 @@ public:
 
   /// Removes and returns the searches that the index can answer now, in the order of arrival.
   std::vector<routed_search> ready(const index_progress& now, const collection_table& collections);
-  /// Removes and returns the searches whose deadline has passed.
+  /// Removes and returns the searches whose deadline has passed. After half of their time, those that may
+  /// fall back to words stop waiting for vectors.
   std::vector<routed_search> overdue(std::int64_t now_ms);
 
 private:

@@ -189,6 +189,10 @@ search::model_choice search_dispatcher::model_for(const routed_search& s, std::s
 std::optional<search_result> search_dispatcher::choose_model(running_search& s, std::size_t number) const {
   auto& request = search_at(s.asked.request, number);
   if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
+  if (s.asked.lacks_vectors && request.mode != search_mode::text) {
+    request.mode = search_mode::text;
+    s.fallbacks[number] = "the model has not made the vectors of all values in time";
+  }
   const bool by_words = request.mode == search_mode::text;
   if ((request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors))
     return failed_search(search_outcome::no_index,
@@ -354,8 +358,13 @@ std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const sear
   if (!kept || kept->user != rights.user || kept->readable != rights.read) return nullptr;
   kept_results::entry page{kept->request, {}, kept->total, kept->indexed, kept->vectors};
   page.counts_cut = kept->counts_cut;
+  page.text_fallback = kept->text_fallback;
   for (std::size_t at = place->next; at < kept->hits.size() && page.hits.size() < request.limit; ++at)
     page.hits.push_back(kept->hits[at]);
+  // The offsets of passages refer to the fields that were embedded then.
+  for (const auto& hit : page.hits)
+    if (!hit.passages.empty() && context_.index().table().embedded_since(hit.key) > kept->collections)
+      return nullptr;
   return std::make_shared<const kept_results::entry>(std::move(page));
 }
 
@@ -365,7 +374,8 @@ void search_dispatcher::send_page(const routed_search& s, user_id user, key_rang
   auto place = kept_.parse(s.request.cursor);
   if (!place)
     place = {kept_.add({s.request, std::move(end.all_hits), page.total, page.indexed_revision,
-                        page.vector_revision, user, std::move(readable), page.counts_cut},
+                        page.vector_revision, user, std::move(readable), page.counts_cut, page.text_fallback,
+                        context_.index().table().version()},
                        context_.now_ms(), options_.memory->cache_room(kept_results::bytes_max)),
              s.request.offset};
   // Results that were pushed out meanwhile still get a cursor, which then says so.

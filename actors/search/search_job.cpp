@@ -121,6 +121,7 @@ search_result next_page(const search_job& job, search::workspace& space) {
   search_result out;
   out.total = job.page->total;
   out.counts_cut = job.page->counts_cut;
+  out.text_fallback = job.page->text_fallback;
   out.indexed_revision = job.page->indexed;
   out.vector_revision = job.page->vectors;
   out.hits = shown(job, space, job.page->request, job.page->hits);

@@ -159,8 +159,11 @@ exit_code run_collection_list(const cli_options& o, const collection_arguments&)
   if (!listing) return say(o, listing.error());
   if (o.json_output) return show(o, net::collections_document(*listing) + "\n");
   std::string lines;
-  for (const auto& one : listing->collections)
+  for (const auto& one : listing->collections) {
     lines += collection_line(one);
+    for (const auto& warning : one.warnings)
+      if (warning.starts_with("model: ")) report(o, "warning", one.name + ": " + warning);
+  }
   return show(o, lines);
 }
 

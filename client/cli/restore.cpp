@@ -98,6 +98,8 @@ result<std::vector<std::string>> load_collections(const load_arguments& o, clien
       report(o, "warning", "the collection " + one->name + " is left out: " + made.error().detail);
     } else {
       auto why = made.error();
+      if (why.detail.ends_with("--drop-vectors"))
+        why.detail += " in `troupe collection remove " + one->name + "` first";
       why.detail = "no key was written, because the collection " + one->name + " was not: " + why.detail;
       return why;
     }

@@ -16,8 +16,14 @@ model_choice catalog::model_for(const search_request& request, const key_ranges*
     if (const auto d = liked(*request.like, readable); !d)
       return {&model_, bad_search("like", d.error().detail)};
   std::vector<const collection*> searched;
-  for (const auto& one : select(*keys))
-    searched.push_back(one.in->of.get());
+  std::set<const part*> listed;
+  if (request.keys)
+    for (const auto& key : *request.keys)
+      if (keys->contains(key)) listed.insert(&owner_of(key));
+  const auto parts = select(*keys);
+  const auto is_listed = [&](const selected& one) { return listed.contains(one.in); };
+  for (const bool narrows = std::ranges::any_of(parts, is_listed); const auto& one : parts)
+    if (!narrows || is_listed(one)) searched.push_back(one.in->of.get());
   if (searched.empty())
     searched.push_back(keys->empty() && request.collection.empty() ? nullptr : part_for(request).of.get());
   return choose_model(request, searched, model_,

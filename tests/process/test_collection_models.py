@@ -68,6 +68,10 @@ def test_they_outlast_a_leader_a_backup_and_a_restore(make_cluster, endpoints, t
     leader.start().wait_ready(60)
     check_client_vectors(leader)
 
+    # The new metric cannot compare this vector, which must not stop the restore.
+    ask(node, None, "PUT /v1/collections/zero", {"client_vectors": {"dimension": 1, "metric": "l2"}}, 200)
+    ask(node, None, "POST /v1/bulk", {"items": [{"key": "zero/0", "value": 0, "vector": [0]}]}, 200)
+    ask(node, None, "PUT /v1/collections/zero", {"client_vectors": {"dimension": 1}}, 200)
     Cli(peers(cluster)).ok("backup", str(tmp_path / "backup"))
     bare = started(make_cluster, {})
     Cli(peers(bare)).ok("restore", str(tmp_path / "backup"))
@@ -94,6 +98,8 @@ def test_a_model_that_hangs_holds_up_no_other_and_a_changed_table_embeds_again(m
     wait_until(lambda: far.requests, 20, "the model is asked")
     ask(node, None, "PUT /v1/kv/notes/1", "bbb", 201)
     assert keys(node, prefix="notes/", q="b", vectors="wait") == ["notes/1"]
+    assert keys(node, keys=["notes/1"], q="b", vectors="wait") == ["notes/1"]
+    assert keys(node, like="notes/1", vectors="wait") == []
     answers.set()
     assert keys(node, collection="hilfe", q="a", vectors="wait") == ["hilfe/1"]
     node.terminate()

@@ -116,8 +116,23 @@ def test_a_hybrid_search_falls_back_to_words_on_request(api, cli, endpoint, hang
         assert api("POST /v1/search", {**search, "timeout": "200ms"}, status=None).status in (503, 504)
         first = api("POST /v1/search", {**search, "text_fallback": True, "paged": True, "limit": 1}).json()
         assert first["text_fallback"] and (hangs or "out of order" in first["warnings"][0])
-        assert keys(first) + keys(api(f"GET /v1/search?cursor={first['cursor']}").json()) == ["docs/b", "docs/bc"]
+        second = api(f"GET /v1/search?cursor={first['cursor']}").json()
+        assert keys(first) + keys(second) == ["docs/b", "docs/bc"] and second["text_fallback"]
         code, out, said = cli("search", "word", "--mode", "hybrid", "--text-fallback")
         assert code == 0 and b"2 of 2," in out and "only words were searched" in said
     finally:
         over.set()
+
+
+def test_it_also_falls_back_if_the_vectors_that_it_waits_for_do_not_come(api, cli, endpoint):
+    endpoint.decide = lambda _: Refusal(503)
+    cli.ok("put", "docs/new", "--json", '{"body": "lamp"}')
+    found = api("GET /v1/search?q=lamp&mode=hybrid&vectors=wait&text_fallback=true&timeout=4s").json()
+    assert keys(found) == ["docs/new"] and found["text_fallback"]
+
+
+def test_a_cursor_ends_when_its_passages_are_of_other_fields(api, cli):
+    first = api("GET /v1/search?q=a&mode=semantic&passages=1&paged=true&limit=1").json()
+    cli.ok("collection", "put", "docs", "--embed", "other")
+    api("GET /v1/collections/docs")  # the index has the change
+    api(f"GET /v1/search?cursor={first['cursor']}", status=410)

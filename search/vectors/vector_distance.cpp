@@ -134,7 +134,7 @@ add_code_product(__m256i sums, const Code* a, const std::int8_t* b, std::size_t 
                  const std::int8_t* next) {
   std::size_t at = 0;
   while (at + 4 * code_block <= size) {
-    _mm_prefetch(next + at, _MM_HINT_T1);
+    _mm_prefetch(next + at, _MM_HINT_T0);
 #pragma GCC unroll 4
     for (std::size_t i = 0; i < 4; ++i, at += code_block)
       sums = _mm256_add_epi32(sums, _mm256_madd_epi16(code_block_at(a + at), code_block_at(b + at)));

@@ -9,9 +9,9 @@ namespace troupe::search {
 
 namespace {
 
-bool farther(const vector_graph::neighbour& a, const vector_graph::neighbour& b) {
+constexpr auto farther = [](const vector_graph::neighbour& a, const vector_graph::neighbour& b) {
   return b < a;
-}
+};
 
 } // namespace
 

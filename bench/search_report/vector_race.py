@@ -81,12 +81,13 @@ def rows(folder: Path, rounds: int, count: int, dimension: int) -> list[Row]:
     vectors, queries = numpy.split(made_up(needed, dimension) if dimension else embedded(needed, folder), [count])
     with vector_stores.troupe(folder / "store", vectors.shape[1]) as ours, vector_stores.pgvector() as pgvector:
         stores: dict[str, Any] = {"pgvector": pgvector, "faiss": vector_stores.Faiss(), "troupe": ours}
-        cpu, wall = {}, {}
+        cpu, began = {}, {}
         for name, store in stores.items():
-            before, began = store.cpu_seconds(), time.monotonic()
+            before, began[name] = store.cpu_seconds(), time.monotonic()
             store.load(vectors)
-            cpu[name], wall[name] = store.cpu_seconds() - before, time.monotonic() - began
+            cpu[name] = store.cpu_seconds() - before
             tune(name, store, vectors, queries)
+        cores = cpu["troupe"] / (ours.loaded_at - began["troupe"])
         took = {name: median(each) for name, each in turns.take("CPU µs", rounds, {
             "lists": partial(cpu_us, ours, queries, lists=True),
             **{name: partial(cpu_us, store, queries) for name, store in stores.items()},
@@ -104,7 +105,7 @@ def rows(folder: Path, rounds: int, count: int, dimension: int) -> list[Row]:
             Row("with the vector as a list of numbers", took["lists"], "base64", took["troupe"]),
             Row("with a filter that keeps 0.2 %", took["our filter"], "pgvector", took["their filter"]),
             Row("loading and indexing, CPU s", cpu["troupe"], "pgvector", cpu["pgvector"]),
-            Row("cores busy meanwhile", cpu["troupe"] / wall["troupe"]),
+            Row("cores busy meanwhile", cores),
             Row("recall after deleting and replacing half", f"{after:.3f}")]
 
 

@@ -48,11 +48,16 @@ class TroupeStore:
                 {"key": str(i), "value": {"team": i % GROUPS}, "vector": self._json(vectors[i])}
                 for i in numbers]})["revision"]
 
+        samples = []
+
         def is_complete() -> bool:
+            samples.append((time.monotonic(), self.cpu_seconds()))
             now = self._node.metrics()
             return now["troupe_search_vector_revision"] >= revision and not now["troupe_search_vectors_waiting"]
 
-        wait_until(is_complete, 1_800, "all vectors are in the graph", pause_max=0.2)
+        wait_until(is_complete, 1_800, "all vectors are in the graph", pause_max=0.1)
+        # The metrics are up to a second old.
+        self.loaded_at = next(moment for moment, cpu in samples if cpu >= 0.99 * samples[-1][1])
 
     def set_ef(self, ef: int) -> None:
         self._ef = ef

@@ -82,8 +82,9 @@ TEST_F(http_api_retrieval_test, puts_and_patches_take_further_vectors) {
   for (std::size_t i = 2; i < limits::passages_max; ++i)
     most += ",[1]";
   for (const std::string name : {"put", "patch"}) {
+    const auto head = R"({"success":[{")" + name + R"(":{"key":"a","value":{},)";
     const auto with = [&](const std::string& members) {
-      return post("/v1/txn", R"({"success":[{")" + name + R"(":{"key":"a","value":{},)" + members + "}}]}");
+      return post("/v1/txn", (head + members).append("}}]}"));
     };
     for (const auto* members : {as_lists, as_base64})
       EXPECT_EQ(

@@ -221,8 +221,8 @@ TEST_F(retrieval, a_long_list_finds_what_a_short_one_does) {
 
 TEST_F(retrieval, only_the_lists_of_a_search_may_be_long) {
   const auto half = "v IN [" + numbers(limits::search_list_max / 2 + 1) + "] ";
-  for (const auto& filter : {"v IN [" + numbers(limits::search_list_max + 1) + "]", half + half,
-                             "[\"" + half + "\",\"" + half + "\"]"})
+  const auto array = "[\"" + half + "\",\"" + half + "\"]";
+  for (const auto& filter : {"v IN [" + numbers(limits::search_list_max + 1) + "]", half + half, array})
     EXPECT_THAT(filtered(filter).detail, HasSubstr("at most 10000 values"));
   for (const auto& filter : {half + std::string(9'000, 'x'),
                              std::string(limits::search_filter_bytes_max, '('), "v:[" + numbers(9'000) + "]"})

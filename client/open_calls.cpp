@@ -2,6 +2,7 @@
 
 #include "base/excess.hpp"
 #include "command/codec.hpp"
+#include "command/several_searches.hpp"
 
 namespace troupe::client {
 
@@ -22,17 +23,6 @@ result<std::size_t> measure(Body& what) {
   if (!valid) return failure{failure_kind::invalid, valid.error().detail};
   if (size > limits::command_bytes_max)
     return failure{failure_kind::invalid, describe_excess("the command", size, limits::command_bytes_max)};
-  return size;
-}
-
-/// Of the parts of a search that can be long.
-std::size_t list_bytes(const search_request& r) {
-  auto size = r.filter.size() + r.vector.size() * sizeof(float);
-  if (r.keys)
-    for (const auto& key : *r.keys)
-      size += sizeof(std::uint64_t) + key.size();
-  for (const auto& other : r.further)
-    size += list_bytes(other);
   return size;
 }
 
@@ -59,10 +49,6 @@ bool is_for_any_node(const call_body& body) {
          !std::holds_alternative<flush_request>(body) && !std::holds_alternative<verify_request>(body) &&
          !std::holds_alternative<transfer_request>(body) && !std::holds_alternative<member_request>(body) &&
          !std::holds_alternative<hold_feature_level>(body);
-}
-
-bool may_fall_back(const search_request& r) {
-  return r.text_fallback || std::ranges::any_of(r.further, may_fall_back);
 }
 
 } // namespace

@@ -63,6 +63,11 @@ inline embedding_model named_model(std::string alias) {
   return {.name = {}, .alias = std::move(alias)};
 }
 
+/// Whether a client's vectors stay when their key gets another model.
+inline bool keeps_client_vectors(const embedding_model& from, const embedding_model& to) {
+  return from.clients_make_vectors() && to.clients_make_vectors() && from.dimension == to.dimension;
+}
+
 /// Whether `a` is an earlier version of the built-in model `b`: the same name in front of the @, and behind
 /// it numbers with dots between them that are smaller.
 bool is_earlier_version(const embedding_model& a, const embedding_model& b);

@@ -16,6 +16,20 @@ search_request join_searches(std::vector<search_request> searches) {
   return first;
 }
 
+std::size_t list_bytes(const search_request& r) {
+  auto size = r.filter.size() + r.vector.size() * sizeof(float);
+  if (r.keys)
+    for (const auto& key : *r.keys)
+      size += sizeof(std::uint64_t) + key.size();
+  for (const auto& other : r.further)
+    size += list_bytes(other);
+  return size;
+}
+
+bool may_fall_back(const search_request& r) {
+  return r.text_fallback || std::ranges::any_of(r.further, may_fall_back);
+}
+
 std::vector<search_result> split_results(search_result joined) {
   auto results = std::exchange(joined.further, {});
   results.insert(results.begin(), std::move(joined));

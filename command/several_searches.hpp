@@ -23,6 +23,11 @@ Joined& search_at(Joined& joined, std::size_t number) {
   return number == 0 ? joined : joined.further[number - 1];
 }
 
+/// Of their filters, vectors and keys, which can be long.
+std::size_t list_bytes(const search_request& r);
+/// Whether one of them has text_fallback.
+bool may_fall_back(const search_request& r);
+
 /// The answer to all searches when this one has failed: the `part` of a bad request becomes
 /// "searches[2].filter".
 search_result failure_of_search(std::size_t number, search_result failed);

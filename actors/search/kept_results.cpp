@@ -1,6 +1,7 @@
 #include "actors/search/kept_results.hpp"
 
 #include "command/limits.hpp"
+#include "command/several_searches.hpp"
 
 #include <algorithm>
 #include <array>
@@ -18,14 +19,6 @@ std::size_t cost(const std::vector<search_hit>& hits) {
   return bytes;
 }
 
-std::size_t bytes_of_lists(const search_request& request) {
-  auto bytes = request.filter.size();
-  if (request.keys)
-    for (const auto& key : *request.keys)
-      bytes += sizeof(std::string) + key.size();
-  return bytes;
-}
-
 } // namespace
 
 void kept_results::use(entry& e, std::int64_t now_ms) {
@@ -35,7 +28,7 @@ void kept_results::use(entry& e, std::int64_t now_ms) {
 
 std::uint64_t kept_results::add(entry e, std::int64_t now_ms, std::size_t room) {
   use(e, now_ms);
-  e.bytes = 256 + cost(e.hits) + bytes_of_lists(e.request);
+  e.bytes = 256 + cost(e.hits) + list_bytes(e.request);
   bytes_ += e.bytes;
   entries_.emplace(++last_, std::move(e));
   // The newest entry stays, however large: the client is about to get a cursor to it.

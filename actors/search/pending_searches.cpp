@@ -1,5 +1,7 @@
 #include "actors/search/pending_searches.hpp"
 
+#include "command/several_searches.hpp"
+
 #include <algorithm>
 
 namespace troupe {
@@ -9,11 +11,6 @@ namespace {
 bool can_do_without_vectors(const search_request& r) {
   return (r.text_fallback || r.mode == search_mode::text) &&
          std::ranges::all_of(r.further, can_do_without_vectors);
-}
-
-bool falls_back(const search_request& r) {
-  return can_do_without_vectors(r) &&
-         (r.text_fallback || std::ranges::any_of(r.further, &search_request::text_fallback));
 }
 
 } // namespace
@@ -67,7 +64,7 @@ std::vector<routed_search> pending_searches::overdue(std::int64_t now_ms) {
   std::vector<routed_search> out;
   std::erase_if(waiting_, [&](waiting& w) {
     bool over = w.search.due.passed(now_ms);
-    if (w.vectors_wanted && falls_back(w.search.request))
+    if (w.vectors_wanted && may_fall_back(w.search.request) && can_do_without_vectors(w.search.request))
       w.search.lacks_vectors = w.search.due.elapsed_ms(now_ms) >= w.search.due.end_ms(now_ms) - now_ms;
     if (over) out.push_back(std::move(w.search));
     return over;

@@ -169,8 +169,7 @@ struct restored_vectors {
     const embedding_model other;
     const auto& then = backup.collections().model_of(key, shared);
     const auto& now = present.model_of(key, of_cluster ? shared : other);
-    if (then.clients_make_vectors() && now.clients_make_vectors() && then.dimension == now.dimension)
-      return model_id{};
+    if (keeps_client_vectors(then, now)) return model_id{};
     if (then.clients_make_vectors() && (&then != &shared || of_cluster)) ++left_out;
     if (then.alias.empty() || !backup.collections().embeds_like(present, key)) return std::nullopt;
     return model_id{present.embedded_since(key).value};

@@ -302,8 +302,7 @@ result<void> catalog::put_embedding(std::string_view key, revision_t mod_revisio
   if (!wanted && of && !of->settings.embed) return {};
   // The former engine needs all that stay valid, because the change may be taken back.
   if (const auto& had = model_of(of, model_), &now = table_.model_of(key, model_);
-      !settled_ && had != now &&
-      !(had.clients_make_vectors() && now.clients_make_vectors() && had.dimension == now.dimension))
+      !settled_ && had != now && !keeps_client_vectors(had, now))
     return {};
   auto& owner = engine_to_change(key);
   return owner ? owner->put_embedding(key, mod_revision, std::move(passages), vectors, stored)

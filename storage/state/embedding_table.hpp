@@ -23,11 +23,6 @@
 
 namespace troupe::storage {
 
-/// Whether a client's vectors stay when their key gets another model.
-inline bool keeps_client_vectors(const embedding_model& from, const embedding_model& to) {
-  return from.clients_make_vectors() && to.clients_make_vectors() && from.dimension == to.dimension;
-}
-
 class embedding_table {
 public:
   embedding_table();

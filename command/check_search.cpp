@@ -1,6 +1,7 @@
 #include "command/check_search.hpp"
 
 #include "base/ascii.hpp"
+#include "base/floats.hpp"
 #include "command/limits.hpp"
 #include "command/ranking_options.hpp"
 #include "command/several_searches.hpp"
@@ -106,8 +107,7 @@ problem check_query(const search_request& r) {
     return bad("vector", "a text search takes no vector; use mode semantic or hybrid");
   if (r.vector.size() > limits::vector_dimension_max)
     return bad("vector", "it has at most " + std::to_string(limits::vector_dimension_max) + " numbers");
-  if (!std::all_of(r.vector.begin(), r.vector.end(), [](float x) { return std::isfinite(x); }))
-    return bad("vector", "its numbers have to be finite");
+  if (!std::isfinite(largest_magnitude(r.vector))) return bad("vector", "its numbers have to be finite");
   if (!r.query.empty() || browses(r)) return {};
   if (r.mode != search_mode::semantic) return bad("q", "a query is required; * matches all values");
   return r.vector.empty() && !r.like ? bad("q", "a semantic search needs a query text or a vector")

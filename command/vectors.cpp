@@ -1,6 +1,7 @@
 #include "command/vectors.hpp"
 
 #include "base/assert.hpp"
+#include "base/floats.hpp"
 #include "command/limits.hpp"
 
 #include <algorithm>
@@ -56,9 +57,7 @@ bool valid_vectors(std::string_view bytes, std::uint32_t dimension) {
   for (std::size_t i = 0; i < count; ++i, at += passage_bytes)
     if (number_at<std::uint32_t>(bytes, at) > number_at<std::uint32_t>(bytes, at + sizeof(std::uint32_t)))
       return false;
-  for (; at < bytes.size(); at += sizeof(float))
-    if (!std::isfinite(number_at<float>(bytes, at))) return false;
-  return true;
+  return std::isfinite(largest_magnitude(std::as_bytes(std::span{bytes}).subspan(at)));
 }
 
 result<passage_vectors> decode_vectors(std::string_view bytes, std::uint32_t dimension) {

@@ -1,5 +1,6 @@
 #include "formats/json/json.hpp"
 
+#include "base/floats.hpp"
 #include "base/json_cursor.hpp"
 #include "command/limits.hpp"
 #include "formats/json/mistake.hpp"
@@ -202,7 +203,7 @@ private:
     node.tag = json_node::kind::vector;
     node.numbers.resize(bytes->size() / sizeof(float));
     std::memcpy(node.numbers.data(), bytes->data(), bytes->size());
-    return std::ranges::all_of(node.numbers, [](float x) { return std::isfinite(x); }) ||
+    return std::isfinite(largest_magnitude(node.numbers)) ||
            fail("\"vector\" holds a number that is not finite; is it little-endian float32?");
   }
 

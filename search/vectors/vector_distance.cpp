@@ -128,16 +128,30 @@ __attribute__((target("avx2"))) __m256i code_block_at(const std::int16_t* from) 
   return _mm256_loadu_si256(reinterpret_cast<const __m256i*>(from));
 }
 
+/// Eight partial sums of the products of two blocks.
+__attribute__((target("avx2"))) __m256i two_block_products(const std::int16_t* a, const std::int8_t* b) {
+  return _mm256_add_epi32(_mm256_madd_epi16(code_block_at(a), code_block_at(b)),
+                          _mm256_madd_epi16(code_block_at(a + code_block), code_block_at(b + code_block)));
+}
+
+/// Bytes need not be widened if one factor is unsigned, so the other one takes its sign.
+__attribute__((target("avx2"))) __m256i two_block_products(const std::int8_t* a, const std::int8_t* b) {
+  const auto x = _mm256_loadu_si256(reinterpret_cast<const __m256i*>(a));
+  const auto y = _mm256_loadu_si256(reinterpret_cast<const __m256i*>(b));
+  return _mm256_madd_epi16(_mm256_maddubs_epi16(_mm256_abs_epi8(x), _mm256_sign_epi8(y, x)),
+                           _mm256_set1_epi16(1));
+}
+
 template <class Code>
 __attribute__((target("avx2"), always_inline)) inline std::int32_t
 add_code_product(__m256i sums, const Code* a, const std::int8_t* b, std::size_t size,
                  const std::int8_t* next) {
   std::size_t at = 0;
-  while (at + 4 * code_block <= size) {
+  for (; at + 4 * code_block <= size; at += 4 * code_block) {
     _mm_prefetch(next + at, _MM_HINT_T0);
-#pragma GCC unroll 4
-    for (std::size_t i = 0; i < 4; ++i, at += code_block)
-      sums = _mm256_add_epi32(sums, _mm256_madd_epi16(code_block_at(a + at), code_block_at(b + at)));
+    const auto half = at + 2 * code_block;
+    sums = _mm256_add_epi32(
+        sums, _mm256_add_epi32(two_block_products(a + at, b + at), two_block_products(a + half, b + half)));
   }
   for (; at < size; at += code_block)
     sums = _mm256_add_epi32(sums, _mm256_madd_epi16(code_block_at(a + at), code_block_at(b + at)));

@@ -28,7 +28,8 @@ distance_function distance_for(vector_metric m, simd level);
 /// The size of a quantised vector is a multiple of this.
 inline constexpr std::size_t code_block = 16;
 
-/// Inner products of quantised vectors. Precondition: the sum of the products' magnitudes is below 2^31.
+/// Inner products of quantised vectors. Precondition: no int8 is -128, and the sum of the products'
+/// magnitudes is below 2^31.
 /// A walk mostly waits for memory, so x86 prefetches the vector `next` meanwhile, a line at a time.
 struct code_products {
   std::int32_t (*narrow)(const std::int8_t* a, const std::int8_t* b, std::size_t size,

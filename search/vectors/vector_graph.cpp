@@ -9,6 +9,10 @@ namespace troupe::search {
 
 namespace {
 
+/// A walk mostly waits for memory. So each comparison prefetches a later vector, and the last comparisons of
+/// a step wait until the links of the next step are known.
+constexpr std::size_t prefetch_distance = 2, held_back = 4;
+
 constexpr auto farther = [](const vector_graph::neighbour& a, const vector_graph::neighbour& b) {
   return b < a;
 };
@@ -83,6 +87,7 @@ std::uint32_t vector_graph::impl::append_links(std::uint32_t levels) {
   TROUPE_ASSERT(vectors.size() <= size_max, "ids have 32 bits");
   auto record = ground.append();
   record[0] = none;
+  kept_links.push_back(0);
   if (levels != 0) {
     TROUPE_ASSERT(upper.size() < none - levels * (settings.m + 1) - 1, "positions have 32 bits");
     record[0] = static_cast<std::uint32_t>(upper.size());
@@ -104,20 +109,12 @@ float vector_graph::impl::distance(const target& to, std::uint32_t id, std::uint
 }
 
 /// Greedy search from the highest level down to the one above `level`; returns where to search `level`.
-vector_graph::neighbour vector_graph::impl::descend(const target& to, std::uint32_t level) const {
-  neighbour at{distance(to, entry), entry};
-  for (auto above = levels_of(entry); above > level; --above) {
-    for (bool moved = true; moved;) {
-      moved = false;
-      for (auto id : links(at.id, above)) {
-        neighbour next{distance(to, id), id};
-        if (next.distance >= at.distance) continue;
-        at = next;
-        moved = true;
-      }
-    }
-  }
-  return at;
+vector_graph::neighbour vector_graph::impl::descend(const target& to, std::uint32_t level,
+                                                    graph_walk& walk) const {
+  std::vector<neighbour> nearest{{distance(to, entry), entry}};
+  for (auto above = levels_of(entry); above > level; --above)
+    explore(to, nearest.front(), above, 1, {}, no_limit, walk, nearest);
+  return nearest.front();
 }
 
 /// Algorithm 2 of the paper, on one level: vector_graph::search() explains the arguments.
@@ -149,24 +146,29 @@ bool vector_graph::impl::explore(const target& to, neighbour start, std::uint32_
   };
   walk.see(start.id);
   consider(start);
-  while (!candidates.empty()) {
-    auto next = candidates.front();
-    if (found.size() == ef && next.distance > found.front().distance) break;
-    if (work > work_max) return false;
-    std::pop_heap(candidates.begin(), candidates.end(), farther);
-    candidates.pop_back();
-    unvisited.clear();
-    for (auto id : links(next.id, level)) {
-      if (!walk.see(id)) continue;
-      vectors.prefetch_code(id);
-      unvisited.push_back({0, id});
+  const auto has_candidate = [&] {
+    return !candidates.empty() &&
+           (found.size() < ef || candidates.front().distance <= found.front().distance);
+  };
+  for (unvisited.clear(); has_candidate() || !unvisited.empty();) {
+    auto due = unvisited.size();
+    if (has_candidate()) {
+      if (work > work_max) return false;
+      std::pop_heap(candidates.begin(), candidates.end(), farther);
+      for (auto id : links(candidates.back().id, level)) {
+        if (!walk.see(id)) continue;
+        vectors.prefetch_code(id);
+        unvisited.push_back({0, id});
+      }
+      candidates.pop_back();
+      due = unvisited.size() - std::min(unvisited.size(), held_back);
     }
-    work += unvisited.size();
-    for (std::size_t i = 0; i < unvisited.size(); ++i)
+    work += due;
+    for (std::size_t i = 0; i < due; ++i)
       unvisited[i].distance =
-          distance(to, unvisited[i].id, unvisited[std::min(i + 1, unvisited.size() - 1)].id);
-    for (auto& each : unvisited)
-      consider(each);
+          distance(to, unvisited[i].id, unvisited[std::min(i + prefetch_distance, unvisited.size() - 1)].id);
+    std::for_each_n(unvisited.begin(), due, consider);
+    unvisited.erase(unvisited.begin(), unvisited.begin() + static_cast<std::ptrdiff_t>(due));
   }
   std::sort_heap(found.begin(), found.end());
   return true;
@@ -204,7 +206,7 @@ bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_fi
   if (size() == 0 || ef == 0) return true;
   impl::target to{query, impl_->settings.distance};
   auto explore = [&] {
-    return impl_->explore(to, impl_->descend(to, 0), 0, ef, filter, work_max, walk, found);
+    return impl_->explore(to, impl_->descend(to, 0, walk), 0, ef, filter, work_max, walk, found);
   };
   if (!explore()) return false;
   std::vector<neighbour> sample;
@@ -216,7 +218,8 @@ bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_fi
 
 std::uint64_t vector_graph::memory_bytes() const {
   return sizeof(impl) + impl_->vectors.memory_bytes() + impl_->ground.memory_bytes() +
-         impl_->upper.capacity() * sizeof(std::uint32_t) + impl_->own_walk.memory_bytes();
+         impl_->upper.capacity() * sizeof(std::uint32_t) +
+         impl_->kept_links.capacity() * sizeof(std::uint16_t) + impl_->own_walk.memory_bytes();
 }
 
 } // namespace troupe::search

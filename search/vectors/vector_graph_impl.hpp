@@ -14,6 +14,8 @@ namespace troupe::search {
 inline constexpr std::uint32_t levels_max = 63;
 
 struct vector_graph::impl {
+  static constexpr auto no_limit = std::numeric_limits<std::size_t>::max();
+
   /// How a walk compares the vectors on its way with the one that it looks for.
   struct target {
     const vector_probe& probe;
@@ -41,7 +43,7 @@ struct vector_graph::impl {
   const_link_list links(std::uint32_t id, std::uint32_t level) const;
   std::uint32_t append_links(std::uint32_t levels);
   float distance(const target& to, std::uint32_t id, std::uint32_t next = 0) const;
-  neighbour descend(const target& to, std::uint32_t level) const;
+  neighbour descend(const target& to, std::uint32_t level, graph_walk& walk) const;
   bool explore(const target& to, neighbour start, std::uint32_t level, std::size_t ef,
                const id_filter& filter, std::size_t work_max, graph_walk& walk,
                std::vector<neighbour>& found) const;
@@ -57,8 +59,8 @@ struct vector_graph::impl {
               std::vector<neighbour>& chosen) const;
   std::uint32_t nearer_to(const neighbour& next, vector_metric metric,
                           const std::vector<neighbour>& chosen) const;
-  void link(std::uint32_t from, const neighbour& to, std::uint32_t level);
-  void choose_again(std::uint32_t from, const neighbour& added, std::uint32_t level);
+  void link(std::uint32_t from, std::uint32_t to, std::uint32_t level);
+  void choose_again(std::uint32_t from, std::uint32_t added, std::uint32_t level);
 
   // vector_graph_file.cpp
   bool read_links(block_reader& in, std::uint32_t id, std::uint32_t level, std::uint32_t count);
@@ -72,11 +74,13 @@ struct vector_graph::impl {
   record_array<std::uint32_t> ground;
   /// For each vector that exists above level 0: the number of levels above 0, then the links of each.
   std::vector<std::uint32_t> upper;
+  /// By id: so many of the first links of level 0 are those that choose_again() has kept. Only saves time.
+  std::vector<std::uint16_t> kept_links;
   std::uint32_t entry = none; ///< where searches begin: the oldest vector of the highest level
   // Of one call; members so that their memory is reused.
   graph_walk own_walk;
   std::vector<neighbour> choices;
-  std::vector<std::pair<std::uint32_t, neighbour>> passed_on; ///< links to be added: from, to
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> passed_on; ///< links to be added: from, to
 };
 
 } // namespace troupe::search

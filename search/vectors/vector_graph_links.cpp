@@ -28,7 +28,6 @@ namespace {
 
 /// Links that adding one link may pass on; two on average.
 constexpr std::size_t passed_on_max = 64;
-constexpr auto no_limit = std::numeric_limits<std::size_t>::max();
 
 /// Squared distance below which two vectors differ by less than 20 bits of precision. A float has 24, so from
 /// elsewhere their distances are hardly different.
@@ -55,15 +54,16 @@ vector_graph::insertion vector_graph::prepare(std::vector<float> v, std::uint32_
   if (size() == 0) return out;
   graph_walk walk;
   const impl::target to{out.probe, impl::to_vector}, as_query{out.probe, i.settings.distance};
-  auto start = i.descend(to, levels);
+  auto start = i.descend(to, levels, walk);
   for (auto level = std::min(levels, i.levels_of(i.entry)) + 1; level-- > 0;
        start = out.near[level].front()) {
-    i.explore(to, start, level, std::max(i.settings.ef_construction, i.settings.m), {}, no_limit, walk,
+    i.explore(to, start, level, std::max(i.settings.ef_construction, i.settings.m), {}, impl::no_limit, walk,
               out.near[level]);
     i.shorten(out.near[level], to.metric, 1 + i.settings.m / 2);
   }
   if (as_query.metric != vector_metric::inner_product) return out;
-  i.explore(as_query, i.descend(as_query, 0), 0, i.settings.ef_construction, {}, no_limit, walk, out.answers);
+  i.explore(as_query, i.descend(as_query, 0, walk), 0, i.settings.ef_construction, {}, impl::no_limit, walk,
+            out.answers);
   i.shorten(out.answers, as_query.metric, 0);
   return out;
 }
@@ -131,7 +131,7 @@ void vector_graph::impl::connect(std::uint32_t id, const vector_probe& v, std::u
   for (auto& each : chosen)
     *list.first++ = each.id;
   for (auto& each : chosen)
-    link(each.id, {each.distance, id}, level);
+    link(each.id, id, level);
 }
 
 /// Half of a list may be links to children, so that the rest can lead elsewhere.
@@ -169,47 +169,51 @@ std::uint32_t vector_graph::impl::nearer_to(const neighbour& next, vector_metric
 }
 
 /// Adds a link, unless Algorithm 4 prefers others in a full list.
-void vector_graph::impl::link(std::uint32_t from, const neighbour& to, std::uint32_t level) {
+void vector_graph::impl::link(std::uint32_t from, std::uint32_t to, std::uint32_t level) {
   passed_on.assign(1, {from, to});
   for (std::size_t n = 0; n < passed_on.size(); ++n) {
     auto [at, added] = passed_on[n];
     auto list = links(at, level);
     auto end = list.end();
-    if (std::find(list.begin(), end, added.id) != end) continue;
+    if (std::find(list.begin(), end, added) != end) continue;
     if (end == list.first + list.links_max)
       choose_again(at, added, level);
     else
-      *end = added.id;
+      *end = added;
   }
 }
 
 /// Chooses the links of a vector whose list is full from those and the added one.
-void vector_graph::impl::choose_again(std::uint32_t from, const neighbour& added, std::uint32_t level) {
+void vector_graph::impl::choose_again(std::uint32_t from, std::uint32_t added, std::uint32_t level) {
   auto list = links(from, level);
-  choices.assign(1, added);
+  choices.assign(1, {0, added});
   for (auto id : list) {
     vectors.prefetch_code(id);
     choices.push_back({0, id});
   }
-  for (auto each = choices.begin() + 1; each != choices.end(); ++each)
-    each->distance = vectors.estimate(to_vector, from, each->id);
+  for (auto& each : choices)
+    each.distance = vectors.estimate(to_vector, from, each.id);
   std::sort(choices.begin(), choices.end());
   auto must_stay = [&](const neighbour& each) {
     return each.id == *list.parent || *links(each.id, level).parent == from;
   };
   auto reserved = std::count_if(choices.begin(), choices.end(), must_stay);
   auto room = list.links_max - static_cast<std::size_t>(reserved);
-  std::vector<neighbour> kept;
+  // Those that were kept the last time have been compared with each other.
+  const std::span compared{list.first, level == 0 ? kept_links[from] : std::size_t{0}};
+  std::vector<neighbour> kept, kept_newly;
   for (auto& each : choices) {
+    const bool is_new = std::ranges::find(compared, each.id) == compared.end();
     if (!must_stay(each)) {
-      auto nearer = nearer_to(each, to_vector, kept);
-      if (nearer != none && passed_on.size() < passed_on_max)
-        passed_on.push_back({nearer, {vectors.estimate(to_vector, nearer, each.id), each.id}});
+      auto nearer = nearer_to(each, to_vector, is_new ? kept : kept_newly);
+      if (nearer != none && passed_on.size() < passed_on_max) passed_on.emplace_back(nearer, each.id);
       if (nearer != none || room == 0) continue;
       --room;
     }
     kept.push_back(each);
+    if (is_new) kept_newly.push_back(each);
   }
+  if (level == 0) kept_links[from] = static_cast<std::uint16_t>(kept.size());
   std::fill_n(list.first, list.links_max, none);
   for (auto& each : kept)
     *list.first++ = each.id;

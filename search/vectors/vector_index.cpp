@@ -1,12 +1,12 @@
 #include "search/vectors/vector_index.hpp"
 
 #include "base/assert.hpp"
+#include "base/floats.hpp"
 #include "search/vectors/vector_index_impl.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <cstring>
-#include <limits>
 
 namespace troupe::search {
 
@@ -17,13 +17,6 @@ namespace {
 constexpr std::uint32_t rebuild_steps = 3;
 /// Vectors that are prepared together are compared with each other on one thread.
 constexpr std::size_t prepared_by_a_thread = 16;
-
-/// What a vector is multiplied with before it is compared. Infinite: it has no direction.
-double factor_for(std::span<const float> v, vector_metric m) {
-  if (m != vector_metric::cosine) return 1;
-  auto length = std::sqrt(squared_length(v));
-  return length == 0 ? std::numeric_limits<double>::infinity() : 1 / length;
-}
 
 error refused(std::string detail) {
   return error{errc::invalid_argument, std::move(detail)};
@@ -45,8 +38,7 @@ result<void> check(const vector_settings& s) {
 
 bool admissible(std::span<const float> v, const vector_settings& settings) {
   if (settings.distance == vector_metric::cosine) return std::abs(squared_length(v) - 1) < 1e-3;
-  // NaN compares false and is refused.
-  return std::all_of(v.begin(), v.end(), [](float x) { return std::abs(x) <= limits::vector_float_max; });
+  return largest_magnitude(v) <= limits::vector_float_max; // false for NaN
 }
 
 /// Checks vectors and copies them into the form that is compared: normalised to length 1 for cosine.
@@ -60,12 +52,14 @@ result<std::vector<float>> vector_index::impl::prepared(std::span<const float> v
   std::vector<float> copies(vectors.begin(), vectors.end());
   for (std::size_t at = 0; at < copies.size(); at += floats) {
     std::span<float> v{copies.data() + at, floats};
-    if (!std::all_of(v.begin(), v.end(), [](float x) { return std::isfinite(x); }))
-      return refused("a number of the vector is not finite");
-    auto factor = factor_for(v, settings.distance);
-    if (std::isinf(factor)) return refused("a vector of length 0 has no direction");
-    scaled_floats{v.data(), factor}.copy_to(v);
-    if (!admissible(v, settings)) return refused("a number of the vector is larger than 1e16");
+    const auto largest = largest_magnitude(v);
+    if (!std::isfinite(largest)) return refused("a number of the vector is not finite");
+    if (settings.distance != vector_metric::cosine) {
+      if (largest > limits::vector_float_max) return refused("a number of the vector is larger than 1e16");
+      continue;
+    }
+    if (largest == 0) return refused("a vector of length 0 has no direction");
+    scaled_floats{v.data(), 1 / std::sqrt(squared_length(v))}.copy_to(v);
   }
   return copies;
 }

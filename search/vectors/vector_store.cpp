@@ -1,5 +1,6 @@
 #include "search/vectors/vector_store.hpp"
 
+#include "base/floats.hpp"
 #include "command/limits.hpp"
 #include "search/documents/block_file.hpp"
 
@@ -31,10 +32,9 @@ std::size_t code_size_for(std::size_t dimension) {
 
 /// Scalar quantisation with a step for each vector, so that it needs no training and fits every scale.
 template <class Code>
-quantisation quantise(scaled_floats v, std::size_t dimension, int code_max, Code* code) {
-  float largest = 0;
-  for (std::size_t at = 0; at < dimension; ++at)
-    largest = std::max(largest, std::abs(v[at]));
+quantisation quantise(std::span<const float> v, int code_max, Code* code) {
+  const auto dimension = v.size();
+  const auto largest = largest_magnitude(v);
   // A smaller step would be imprecise, and the integers could exceed code_max.
   const auto step = std::max(largest / static_cast<float>(code_max), std::numeric_limits<float>::min());
   const auto steps_in_one = 1 / static_cast<double>(step);
@@ -91,7 +91,7 @@ void prefetch_bytes(const void* first, std::size_t size) {
 
 vector_probe::vector_probe(std::vector<float> v)
     : numbers_(std::move(v)), code_(code_size_for(numbers_.size())),
-      form_(quantise(floats(), numbers_.size(), probe_code_max, code_.data())) {}
+      form_(quantise(numbers_, probe_code_max, code_.data())) {}
 
 vector_store::vector_store(std::uint32_t dimension)
     : dimension_(dimension), code_size_(code_size_for(dimension)),
@@ -101,7 +101,7 @@ vector_store::vector_store(std::uint32_t dimension)
 
 void vector_store::append(stored_vector v) {
   auto* record = codes_.append();
-  const auto form = quantise(v.loaded().floats(), dimension_, stored_code_max, record + sizeof(quantisation));
+  const auto form = quantise(v.numbers(dimension_), stored_code_max, record + sizeof(quantisation));
   std::memcpy(record, &form, sizeof form);
   own_bytes_ += v.own_bytes();
   exact_.push_back(std::move(v));

@@ -66,5 +66,6 @@ export function expiryOf({ ttl, lease }: Expiry): { ttl?: string; lease?: Int64 
 /** Refuses a string, whose characters would count as the elements. */
 export function listOf<T>(name: string, given: Iterable<T>): T[] {
   if (typeof given === "string") throw new InvalidRequest(`${name} must be an array like [${JSON.stringify(given)}]`);
+  if (!given?.[Symbol.iterator]) throw new InvalidRequest(`${name} must be an array`);
   return [...given];
 }

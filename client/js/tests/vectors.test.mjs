@@ -28,6 +28,7 @@ describe("vectors", LIMIT, () => {
       [["v/2", filled(-1), [filled(2)], 1]],
     );
     assert.equal((await db.search("", { mode: "semantic", vector: filled(1), keys: [] })).total, 0);
+    await assert.rejects(db.search("a", { keys: null }), /keys must be an array/);
     assert.equal(typeof (await db.cluster()).search.vectorsWaiting, "number");
     await assert.rejects(db.bulkSet([["v/3", 3, filled(NaN)]]), /NaN/);
     await assert.rejects(db.collections.put("v", { clientVectors: null }), Conflict);

@@ -1,11 +1,9 @@
 #include "command/check_vectors.hpp"
 
+#include "base/floats.hpp"
 #include "command/key_ranges.hpp"
 #include "command/limits.hpp"
 #include "command/vectors.hpp"
-
-#include <algorithm>
-#include <cmath>
 
 namespace troupe {
 
@@ -39,9 +37,8 @@ result<void> check_vectors(const put_embedding_operation& op, const embedding_mo
   if (!decoded) return wrong_vector(op.key, decoded.error().detail);
   const auto least = model.metric == vector_metric::cosine ? 1e-15F : 0;
   for (std::span rest{decoded->vectors}; !rest.empty(); rest = rest.subspan(model.dimension)) {
-    const auto v = rest.first(model.dimension);
-    if (std::ranges::any_of(v, [](float x) { return std::abs(x) > limits::vector_float_max; }) ||
-        std::ranges::all_of(v, [&](float x) { return std::abs(x) < least; }))
+    if (const auto largest = largest_magnitude(rest.first(model.dimension));
+        largest > limits::vector_float_max || largest < least)
       return wrong_vector(op.key,
                           "\"vector\" has a number beyond 1e16, or only zeros where directions are compared");
   }
@@ -62,7 +59,8 @@ result<void> check_vectors(const transaction& write, checked_vectors which,
       const auto& model = collections.model_of(op.key, of_cluster);
       if (which == checked_vectors::all && !model.clients_make_vectors())
         fits = takes_no_vector(op.key);
-      else if (which == checked_vectors::all)
+      else if (which == checked_vectors::all ||
+               (which == checked_vectors::of_clients && &model == &of_cluster))
         fits = check_vectors(op, model);
       else if (&model != &of_cluster && model.clients_make_vectors())
         // Zeros pass, because a backup may have them from a former metric.

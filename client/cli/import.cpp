@@ -257,7 +257,8 @@ exit_code import_file(import_arguments o) {
   }
   std::optional<client> cluster;
   dump_lines lines;
-  if (!o.dry_run || o.sync) lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)));
+  if (!o.dry_run || o.sync)
+    lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)), o.prefix);
   const auto reading = reading_options(o, lines);
   if (!reading) return say(o, reading.error());
   const auto sync = o.sync ? std::make_unique<client_sync>(*cluster, *reading, o.max_deletes) : nullptr;

@@ -13,7 +13,8 @@ result<void> vector_check::check(const transaction& write) {
   return fits;
 }
 
-result<void> vector_check::check_one(const put_embedding_operation& embedding) {
+result<void> vector_check::check_one(put_embedding_operation embedding) {
+  embedding.key.insert(0, prefix_);
   if (!model_) {
     // A writer may lack the permission to read the status. Other failures meet the write, too.
     const auto status = store_.status();
@@ -24,7 +25,11 @@ result<void> vector_check::check_one(const put_embedding_operation& embedding) {
     if (const auto listed = store_.collections()) collections_ = collection_table::of_listing(*listed);
   }
   const auto fits = check_vectors(embedding, collections_.model_of(embedding.key, *model_));
-  if (!fits) return failure{failure_kind::invalid, fits.error().detail};
+  if (fits) return {};
+  // A key that the caller cannot read may be in a collection that the listing lacks.
+  if (const auto read = store_.get(embedding.key); read || read.error().kind != failure_kind::forbidden)
+    return failure{failure_kind::invalid, fits.error().detail};
+  model_.emplace();
   return {};
 }
 

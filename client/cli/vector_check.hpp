@@ -13,14 +13,16 @@ namespace troupe::client {
 class vector_check {
 public:
   /// Asks the cluster at the first vector. All vectors pass if it does not tell the caller its model.
-  explicit vector_check(client& store) : store_(store) {}
+  /// `prefix`: is yet to be put before the keys.
+  explicit vector_check(client& store, std::string prefix = {}) : store_(store), prefix_(std::move(prefix)) {}
 
   result<void> check(const transaction& write);
 
 private:
-  result<void> check_one(const put_embedding_operation& embedding);
+  result<void> check_one(put_embedding_operation embedding);
 
   client& store_;
+  std::string prefix_;
   std::optional<embedding_model> model_; ///< of the cluster
   collection_table collections_;
 };

@@ -96,14 +96,17 @@ private:
             }};
   }
 
-  /// Without a listing, the vectors of collections are checked only when they are written.
-  const embedding_model& model_of(std::string_view key) {
+  /// The listing lacks the collections that the caller cannot read, so those keys are checked only when they
+  /// are written.
+  result<void> check_vectors_of(auto op) {
+    op.key.insert(0, permit_.prefix);
+    if (!permit_.read.contains(op.key)) return {};
     if (!models_) {
       const auto answer = host_.ask(collections_request{});
       const auto* listed = std::get_if<collection_listing>(&answer);
       models_ = listed ? collection_table::of_listing(*listed) : collection_table{};
     }
-    return models_->model_of(key, options_.model);
+    return check_vectors(op, models_->model_of(op.key, options_.model));
   }
 
   result<std::vector<operation>> parse_dump_line(std::string_view text) {
@@ -114,9 +117,9 @@ private:
       result<void> valid;
       if (const auto* put = std::get_if<put_operation>(&one)) {
         valid = validate_value(put->type, put->value.view(), options_.json_depth_max);
-        if (valid && put->keep_vector) valid = check_vectors(*put, model_of(put->key));
+        if (valid && put->keep_vector) valid = check_vectors_of(*put);
       } else if (const auto* vectors = std::get_if<put_embedding_operation>(&one)) {
-        valid = check_vectors(*vectors, model_of(vectors->key));
+        valid = check_vectors_of(*vectors);
       }
       if (!valid) return valid.error();
     }

@@ -102,7 +102,7 @@ parsed<command_result> import_writer::apply(transaction deletions) {
 
 parsed<void> import_writer::send_bulk(transaction puts, std::size_t items, command_result& out) {
   auto review = options_.review ? options_.review(puts, {.utf8_checked = true}) : nullptr;
-  const auto checks = has_client_vectors(puts) ? checked_vectors::of_collections : checked_vectors::none;
+  const auto checks = has_client_vectors(puts) ? checked_vectors::of_clients : checked_vectors::none;
   auto encoded = encode(std::move(puts), options_, next_stamp());
   if (!encoded) return problem(problems::bad_file, encoded.error().detail);
   auto done = send({*std::move(encoded), false, std::move(review), checks}, items);

@@ -203,6 +203,8 @@ bool index_follower::follow(search::catalog& index, storage::change_batch& batch
   note_access(batch.access);
   if (batch.embedding.id != embedding_.id) use_model(index, batch.embedding);
   index.use(batch.collections);
+  for (const auto& prefix : batch.dropped)
+    index.drop_vectors(prefix);
   if (!put_all(index, batch.items) || (batch.scanned && !put_all(index, batch.scanned->items))) return false;
   if (scan) index.scanned(*scan, batch.scanned ? batch.scanned->next : std::nullopt);
   reached_.applied = batch.upto;

@@ -54,6 +54,8 @@ public:
   result<void> put_embedding(std::string_view key, revision_t mod_revision, std::vector<passage> passages,
                              std::span<const float> vectors, const blob& stored = {});
   bool adopt_embedding(std::string_view key, revision_t mod_revision, const blob& stored);
+  /// Of the keys with this prefix that no collection has taken over.
+  void drop_vectors(const std::string& prefix) { rest_.index->drop_vectors(key_ranges{{prefix}}); }
   /// Drops the vectors of the cluster's former model. `graph`: for all models; none: no vectors are kept.
   result<void> use_model(const embedding_model& of_cluster, std::optional<vector_settings> graph);
   bool merge_some();

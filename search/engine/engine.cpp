@@ -111,6 +111,10 @@ bool engine::erase_some(std::string_view prefix, std::size_t most) {
   return has_any(keys);
 }
 
+void engine::drop_vectors(const key_ranges& keys) {
+  impl_->docs.with_keys(keys).each([this](doc_id d) { impl_->drop_vectors(d); });
+}
+
 bool engine::has_any(const key_ranges& keys) const {
   return !impl_->docs.first_with_keys(keys, 1).empty();
 }

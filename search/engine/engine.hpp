@@ -70,6 +70,8 @@ public:
   void erase(std::string_view key);
   /// Erases up to `most` of the documents whose keys have this prefix. Returns whether some are left.
   bool erase_some(std::string_view prefix, std::size_t most);
+  /// Their documents stay.
+  void drop_vectors(const key_ranges& keys);
   /// Whether one of these keys is indexed.
   bool has_any(const key_ranges& keys) const;
   /// For an engine whose scope has no synonyms' key. These rules are for all callers.

@@ -102,6 +102,9 @@ struct change_batch {
   std::optional<scanned_values> scanned = {}; ///< if the request had a prefix_scan
   std::uint64_t retries = 0;                  ///< changes with each retry_embeddings; differs between nodes
   vector_revisions by_model = {};             ///< if collections have models
+  /// Before `items`, the keys with these prefixes lose their vectors of the cluster's model. The collection
+  /// that has dropped them may be gone already.
+  std::vector<std::string> dropped = {};
 };
 
 } // namespace troupe::storage

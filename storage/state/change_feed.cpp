@@ -31,6 +31,18 @@ void change_feed::add(index_t index, revision_t revision, std::string_view key, 
   }
 }
 
+void change_feed::add_drop(index_t index, const std::string& prefix) {
+  std::erase_if(drops_, [this](const auto& one) { return one.second <= floor_; });
+  drops_[prefix] = index;
+}
+
+std::vector<std::string> change_feed::drops_between(index_t after, index_t upto) const {
+  std::vector<std::string> prefixes;
+  for (const auto& [prefix, index] : drops_)
+    if (index > after && index <= upto) prefixes.push_back(prefix);
+  return prefixes;
+}
+
 change_feed::position change_feed::first_after(index_t after) const {
   return std::upper_bound(records_.begin(), records_.end(), after,
                           [](index_t i, const record& r) { return i < r.index; });

@@ -10,7 +10,10 @@
 
 #include <cstddef>
 #include <deque>
+#include <map>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::storage {
 
@@ -40,6 +43,11 @@ public:
   /// Neither the index nor the revision may decrease. `keys`: how many the key space has.
   void add(index_t index, revision_t revision, std::string_view key, std::size_t keys = 0);
 
+  /// The keys with this prefix no longer take the vectors of the cluster's model from clients.
+  void add_drop(index_t index, const std::string& prefix);
+  /// Those prefixes, for the entries in (after, upto]. Each counts for its last entry only.
+  std::vector<std::string> drops_between(index_t after, index_t upto) const;
+
   /// Every change after this index is in the feed.
   index_t floor() const { return floor_; }
   using position = std::deque<record>::const_iterator;
@@ -57,6 +65,7 @@ private:
   static std::size_t charge(const record& r);
 
   std::deque<record> records_;
+  std::map<std::string, index_t> drops_; ///< at most one for each change of a collection after the floor
   std::size_t bytes_ = 0;
   index_t floor_;
   revision_t revision_floor_;

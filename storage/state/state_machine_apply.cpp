@@ -199,6 +199,10 @@ command_result state_parts::apply(const collection_change& changed, caller_id au
   const auto code = embedding->change_collections(changed, index, *keys);
   if (embedding->collections().version() == index)
     audit = "by=" + access.name_of(author) + " " + describe(changed);
+  if (const auto& shared = embedding->state().model;
+      code == outcome::applied && changed.drop_vectors && changed.settings && shared.clients_make_vectors() &&
+      !keeps_client_vectors(shared, embedding->model_of(changed.settings->prefix)))
+    feed.add_drop(index, changed.settings->prefix);
   return answer(code);
 }
 

@@ -68,10 +68,12 @@ change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) 
       bytes += batch.items.emplace_back(parts_->current(next->key.view())).cost();
     }
   }
-  if (next != feed.end()) return batch;
-  batch.upto = applied();
-  batch.revision = revision();
-  batch.complete = true;
+  batch.complete = next == feed.end();
+  if (batch.complete) {
+    batch.upto = applied();
+    batch.revision = revision();
+  }
+  batch.dropped = feed.drops_between(after, batch.upto);
   return batch;
 }
 

@@ -302,6 +302,16 @@ TEST_F(indexer_test, clients_bring_their_own_vectors) {
   EXPECT_EQ(search(meaning("words")).part, "vector");
   r.vector = {1.0f, 2.0f, 3.0f};
   EXPECT_EQ(search(r).code, search_outcome::bad_request);
+
+  // The indexer never sees this collection.
+  apply({{}, {}, raise_feature_level{levels::collection_models}});
+  const auto next = machine->applied().value + 1;
+  const collection_change drops{"c", {{.prefix = "a", .model = client_vectors(3)}}, true},
+      gone{"c", {}, true};
+  raft.tell(manager, apply_batch{{entry_of(next, encode_command({{}, {}, drops})),
+                                  entry_of(next + 1, encode_command({{}, {}, gone}))}});
+  r.vector = {1.0f, 2.0f};
+  EXPECT_EQ(keys_of(search(r, next + 1)), keys{});
 }
 
 TEST_F(indexer_test, without_words_and_model_nothing_is_followed_until_there_is_a_model) {

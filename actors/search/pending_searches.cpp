@@ -15,11 +15,12 @@ bool can_do_without_vectors(const search_request& r) {
 
 } // namespace
 
-revision_t index_progress::vectors_for(const search_request& request,
-                                       const collection_table& collections) const {
+revision_t index_progress::vectors_for(const search_request& request, const collection_table& collections,
+                                       const key_ranges& readable) const {
   if (by_model.empty() || !collections.has_models()) return vectors;
   auto least = other_vectors;
   const auto count = [&](const collection* one) {
+    if (one && readable.with_prefix(one->settings.prefix).empty()) return;
     const auto* own = one && one->settings.model ? &*one->settings.model : nullptr;
     const auto found = by_model.find(own ? own->alias : "");
     if (found != by_model.end() && !(own && own->clients_make_vectors()))
@@ -33,27 +34,34 @@ revision_t index_progress::vectors_for(const search_request& request,
     for (const auto& key : *request.keys)
       count(collections.of_key(key));
   } else {
-    count(nullptr);
+    const auto is_in_collection = [&](const key_ranges::range& keys) {
+      const auto* one = collections.of_key(keys.start);
+      return one && key_ranges{{one->settings.prefix}}.covers(keys.start, keys.end);
+    };
+    if (!std::ranges::all_of(readable.ranges(), is_in_collection)) count(nullptr);
     for (const auto& row : collections.rows())
       if (row->settings.prefix.starts_with(request.prefix)) count(row.get());
   }
   for (const auto& other : request.further)
-    least = std::min(least, vectors_for(other, collections));
+    least = std::min(least, vectors_for(other, collections, readable));
   return std::max(least, vectors);
 }
 
-bool pending_searches::fresh(waiting& w, const index_progress& now, const collection_table& collections) {
+bool pending_searches::fresh(waiting& w, const index_progress& now, const collection_table& collections,
+                             const storage::access_table& access) {
   if (!now.ready || now.applied < w.index || now.indexed < w.search.request.min_revision) return false;
   if (!w.search.request.wait_vectors || w.search.lacks_vectors) return true;
   if (!w.vectors_wanted) w.vectors_wanted = now.indexed;
-  return now.vectors_for(w.search.request, collections) >= *w.vectors_wanted;
+  const auto* rights = access.rights_of(w.search.caller);
+  return !rights || now.vectors_for(w.search.request, collections, rights->read) >= *w.vectors_wanted;
 }
 
 std::vector<routed_search> pending_searches::ready(const index_progress& now,
-                                                   const collection_table& collections) {
+                                                   const collection_table& collections,
+                                                   const storage::access_table& access) {
   std::vector<routed_search> out;
   std::erase_if(waiting_, [&](waiting& w) {
-    bool is_fresh = fresh(w, now, collections);
+    bool is_fresh = fresh(w, now, collections, access);
     if (is_fresh) out.push_back(std::move(w.search));
     return is_fresh;
   });

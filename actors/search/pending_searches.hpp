@@ -21,7 +21,8 @@ struct index_progress {
   revision_t other_vectors = {}; ///< of the models that `by_model` lacks
 
   /// Only the models of the searched keys count, so that one model's outage holds up no other.
-  revision_t vectors_for(const search_request& request, const collection_table& collections) const;
+  revision_t vectors_for(const search_request& request, const collection_table& collections,
+                         const key_ranges& readable) const;
 };
 
 /// Bounded by count; searches leave at their deadline at the latest. Used by one actor.
@@ -36,7 +37,8 @@ public:
   void add(index_t index, routed_search s) { waiting_.push_back({index, std::move(s), std::nullopt}); }
 
   /// Removes and returns the searches that the index can answer now, in the order of arrival.
-  std::vector<routed_search> ready(const index_progress& now, const collection_table& collections);
+  std::vector<routed_search> ready(const index_progress& now, const collection_table& collections,
+                                   const storage::access_table& access);
   /// Removes and returns the searches whose deadline has passed. After half of their time, those that may
   /// fall back to words stop waiting for vectors.
   std::vector<routed_search> overdue(std::int64_t now_ms);
@@ -50,7 +52,8 @@ private:
     std::optional<revision_t> vectors_wanted;
   };
 
-  static bool fresh(waiting& w, const index_progress& now, const collection_table& collections);
+  static bool fresh(waiting& w, const index_progress& now, const collection_table& collections,
+                    const storage::access_table& access);
 
   std::vector<waiting> waiting_;
 };

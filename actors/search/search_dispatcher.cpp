@@ -114,7 +114,7 @@ void search_dispatcher::accept(search_batch& batch) {
 void search_dispatcher::run_ready() {
   // Stale searches wait for a refresh only if that is quick.
   if (follower_.is_refreshing() && !context_.gate().is_held()) return;
-  for (auto& s : pending_.ready(context_.progress, context_.index().table()))
+  for (auto& s : pending_.ready(context_.progress, context_.index().table(), follower_.access()))
     run(std::move(s));
 }
 
@@ -284,7 +284,9 @@ void search_dispatcher::use_embedding(const search_ptr& s, std::size_t number, e
   s->corrections.resize(search_count(all));
   for (auto i = number; i < search_count(all); ++i) {
     auto& request = search_at(all, i);
-    if (!needs_vector(request) || !embed_alike(request, search_at(all, number))) continue;
+    if (!needs_vector(request) || s->embedded_by.at(i) != s->embedded_by.at(number) ||
+        !embed_alike(request, search_at(all, number)))
+      continue;
     request.vector = attempt.made.vectors;
     request.is_embedded = true;
     s->corrections[i] = made.corrections;

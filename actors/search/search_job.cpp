@@ -47,7 +47,7 @@ std::size_t cost(const search_result& r) {
 search_result find_in_index(const search_job& job, search::workspace& space, const search_request& request) {
   auto out = job.index->search(request, &job.readable, &space);
   out.indexed_revision = job.progress.indexed;
-  out.vector_revision = job.progress.vectors_for(request, job.index->table());
+  out.vector_revision = job.progress.vectors_for(request, job.index->table(), job.readable);
   return out;
 }
 

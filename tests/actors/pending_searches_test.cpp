@@ -17,7 +17,7 @@ protected:
   }
   std::vector<std::uint64_t> ready(index_progress now) {
     std::vector<std::uint64_t> ids;
-    for (auto& s : pending.ready(now, {}))
+    for (auto& s : pending.ready(now, {}, {}))
       ids.push_back(s.id);
     return ids;
   }

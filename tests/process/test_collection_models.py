@@ -1,12 +1,14 @@
 """Collections with models of their own, beside the cluster's."""
 
+import json
 import threading
 
 import pytest
-from support.access import ask
+from support.access import ask, manage, new_user, start_with_access_control
 from support.cli import INVALID, NO, Cli, peers
 from support.deadline import wait_until
-from support.embedding_endpoint import Endpoint
+from support.embedding_endpoint import Endpoint, Refusal
+from test_client_port import add_client_ports
 
 LEVEL = 22
 VECTORS = {"photos/1": [1, 0], "photos/2": [0, 2], "songs/1": [1, 0, 0, 0], "songs/2": [0, 0, 0, 5]}
@@ -129,3 +131,47 @@ def test_vectors_are_checked_and_dropped_only_on_request(make_cluster, text):
     ask(node, None, "PUT /v1/collections/photos?drop_vectors=true", {"client_vectors": {"dimension": 2}}, 200)
     cli.ok("import", stdin=dump)
     check_client_vectors(node)
+
+
+def test_one_query_in_several_searches_is_embedded_by_each_model(make_cluster, endpoints):
+    near, far = endpoints
+    node = started(make_cluster, two_models(near, far)).nodes[0]
+    ask(node, None, "PUT /v1/collections/hilfe", {"model": "far"}, 200)
+    for key in ("hilfe/1", "notes/1"):
+        ask(node, None, f"PUT /v1/kv/{key}", "aaa", 201)
+    searches = [{"mode": "semantic", "q": "b", "keys": [key]} for key in ("hilfe/1", "notes/1")]
+    ask(node, None, "POST /v1/searches", {"searches": searches, "vectors": "wait"}, 200)
+    assert near.embedded() == far.embedded() == ["aaa", "b"]
+
+
+@pytest.mark.parametrize("own, failing", [("notes/", 1), ("hilfe/", 0)])
+def test_hidden_keys_hold_up_nobody_and_tell_nothing(make_cluster, endpoints, own, failing):
+    near, far = endpoints
+    endpoints[failing].decide = lambda _: Refusal(503)
+    cluster = start_with_access_control(make_cluster(size=1, settings=two_models(near, far)))
+    cluster.wait_feature_level(LEVEL)
+    manage(cluster, "PUT /v1/collections/hilfe", {"model": "far"})
+    manage(cluster, "PUT /v1/collections/photos", {"client_vectors": {"dimension": 2}})
+    for key in ("hilfe/1", "notes/1"):
+        manage(cluster, f"PUT /v1/kv/{key}", "aaa", 201)
+    node, token = cluster.nodes[0], new_user(cluster, read=[own], write=[own])["token"]
+    assert ask(node, token, "GET /v1/search?q=a&mode=semantic&vectors=wait&timeout=9s", status=200)["total"] == 1
+    ask(node, token, "POST /v1/bulk", {"items": [{"key": "photos/1", "value": 1, "vector": [1]}]}, 403)
+
+
+@pytest.mark.parametrize("read", [[""], []])
+def test_an_import_is_checked_against_the_collection_that_it_writes_to(make_cluster, read):
+    settings = {"embedding": {"provider": "client", "name": "given", "dimension": 3}}
+    cluster = start_with_access_control(add_client_ports(make_cluster(size=1, settings=settings)))
+    cluster.wait_feature_level(LEVEL)
+    manage(cluster, "PUT /v1/collections/photos", {"client_vectors": {"dimension": 2}})
+    token = new_user(cluster, read=read, write=[""], cluster=["monitor"])["token"]
+    line = json.dumps({"key": "1", "value": "x", "vector": [1, 0]})
+    for prefix, status in (("photos/", 200), ("other/", 400)):
+        answer = cluster.nodes[0].request("POST", f"/v1/import?format=dump&prefix={prefix}", line,
+                                          {"Authorization": f"Bearer {token}"})
+        assert answer.status == status, answer
+    cli = Cli(cluster.client_ports)
+    cli.environment["TROUPE_TOKEN"] = token
+    cli.ok("import", "--prefix", "photos/a", stdin=line.encode())
+    assert manage(cluster, "GET /v1/search?like=photos/1")["hits"][0]["key"] == "photos/a1"

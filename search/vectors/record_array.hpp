@@ -38,9 +38,10 @@ public:
     return (*this)[size_++];
   }
 
-  /// Without the rest of the last huge page.
   std::uint64_t memory_bytes() const {
-    return bytes_of(capacity_) + blocks_.capacity() * sizeof(T*) + owned_.capacity() * sizeof owned_[0];
+    const auto rest_of_page = -reinterpret_cast<std::uintptr_t>(unused_.data()) % huge_page;
+    return bytes_of(capacity_) + rest_of_page + blocks_.capacity() * sizeof(T*) +
+           owned_.capacity() * sizeof owned_[0];
   }
 
 private:

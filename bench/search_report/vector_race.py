@@ -9,7 +9,6 @@ import bisect
 import dataclasses
 import json
 import sys
-import time
 from functools import partial
 from pathlib import Path
 from statistics import median
@@ -81,13 +80,13 @@ def rows(folder: Path, rounds: int, count: int, dimension: int) -> list[Row]:
     vectors, queries = numpy.split(made_up(needed, dimension) if dimension else embedded(needed, folder), [count])
     with vector_stores.troupe(folder / "store", vectors.shape[1]) as ours, vector_stores.pgvector() as pgvector:
         stores: dict[str, Any] = {"pgvector": pgvector, "faiss": vector_stores.Faiss(), "troupe": ours}
-        cpu, began = {}, {}
+        cpu = {}
         for name, store in stores.items():
-            before, began[name] = store.cpu_seconds(), time.monotonic()
+            before = store.cpu_seconds()
             store.load(vectors)
             cpu[name] = store.cpu_seconds() - before
             tune(name, store, vectors, queries)
-        cores = cpu["troupe"] / (ours.loaded_at - began["troupe"])
+        cores = ours.cores
         took = {name: median(each) for name, each in turns.take("CPU µs", rounds, {
             "lists": partial(cpu_us, ours, queries, lists=True),
             **{name: partial(cpu_us, store, queries) for name, store in stores.items()},
@@ -105,7 +104,7 @@ def rows(folder: Path, rounds: int, count: int, dimension: int) -> list[Row]:
             Row("with the vector as a list of numbers", took["lists"], "base64", took["troupe"]),
             Row("with a filter that keeps 0.2 %", took["our filter"], "pgvector", took["their filter"]),
             Row("loading and indexing, CPU s", cpu["troupe"], "pgvector", cpu["pgvector"]),
-            Row("cores busy meanwhile", cores),
+            Row("cores that build the graph, after the last write", cores),
             Row("recall after deleting and replacing half", f"{after:.3f}")]
 
 

@@ -56,8 +56,10 @@ class TroupeStore:
             return now["troupe_search_vector_revision"] >= revision and not now["troupe_search_vectors_waiting"]
 
         wait_until(is_complete, 1_800, "all vectors are in the graph", pause_max=0.1)
-        # The metrics are up to a second old.
-        self.loaded_at = next(moment for moment, cpu in samples if cpu >= 0.99 * samples[-1][1])
+        # Until the last write, this client needs a core too. The metrics are up to a second old.
+        (began, before), *_, (_, total) = samples
+        ended, after = next(sample for sample in samples[1:] if sample[1] >= 0.99 * total)
+        self.cores = (after - before) / (ended - began)
 
     def set_ef(self, ef: int) -> None:
         self._ef = ef

@@ -7,6 +7,8 @@
 namespace troupe::net::http_embedder_tests {
 namespace {
 
+using strings = std::vector<std::string>;
+
 strings inputs_of(const request& asked) {
   return json::value_to<strings>(json::parse(asked.body()).at("input"));
 }

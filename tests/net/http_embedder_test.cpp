@@ -188,7 +188,5 @@ TEST_F(http_embedder_test, an_error_is_one_line_without_secrets) {
   EXPECT_LT(why.size(), 300U);
 }
 
-using strings = std::vector<std::string>;
-
 } // namespace
 } // namespace troupe::net::http_embedder_tests

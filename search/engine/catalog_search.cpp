@@ -167,8 +167,20 @@ search_result catalog::search(const search_request& request, const key_ranges* r
     with_vector.vector = *std::move(vector);
     return search(with_vector, readable, space);
   }
+  const auto is_indexed = [&](const std::string& key) {
+    const auto& owner = owner_of(key).index;
+    return owner && (!readable || readable->contains(key)) && owner->revision_of(key);
+  };
+  // A list with stray blanks or quotes would look like one without hits.
+  const auto with_warning = [&](search_result found) {
+    if (const auto& listed = request.keys; listed && !listed->empty() && found.code == search_outcome::ok &&
+                                           found.total == 0 && std::ranges::none_of(*listed, is_indexed))
+      found.warnings.push_back("keys: none of them is in the index; the first is " +
+                               quoted_key(listed->front()));
+    return found;
+  };
   if (is_plain(request) && !request.near && !request.box)
-    return rest_.index->search(request, readable, space);
+    return with_warning(rest_.index->search(request, readable, space));
   const auto keys = keys_of(request, readable);
   if (!keys) return unknown_collection(request);
   if (const auto* named = table_.named(request.collection))
@@ -183,7 +195,8 @@ search_result catalog::search(const search_request& request, const key_ranges* r
   // A search that can find nothing may still be wrong.
   if (sources.empty()) {
     const key_ranges none;
-    return (choice.model == &model_ ? rest_ : part_for(request)).index->search(request, &none, space);
+    return with_warning(
+        (choice.model == &model_ ? rest_ : part_for(request)).index->search(request, &none, space));
   }
   if (table_.has_models() && request.mode != search_mode::text)
     hide_other_vectors(sources, *choice.model, model_);
@@ -195,7 +208,7 @@ search_result catalog::search(const search_request& request, const key_ranges* r
     std::erase_if(found.warnings, [](const std::string& warning) { return warning.starts_with("fields: "); });
   if (!choice.warning.empty() && found.code == search_outcome::ok)
     found.warnings.push_back(std::move(choice.warning));
-  return found;
+  return with_warning(std::move(found));
 }
 
 std::vector<mistyped_word> catalog::mistyped_words(const search_request& request, const key_ranges* readable,

@@ -22,12 +22,17 @@ model_choice catalog::model_for(const search_request& request, const key_ranges*
       if (keys->contains(key)) listed.insert(&owner_of(key));
   const auto parts = select(*keys);
   const auto is_listed = [&](const selected& one) { return listed.contains(one.in); };
-  for (const bool narrows = std::ranges::any_of(parts, is_listed); const auto& one : parts)
+  const bool narrows = std::ranges::any_of(parts, is_listed);
+  for (const auto& one : parts)
     if (!narrows || is_listed(one)) searched.push_back(one.in->of.get());
   if (searched.empty())
     searched.push_back(keys->empty() && request.collection.empty() ? nullptr : part_for(request).of.get());
-  return choose_model(request, searched, model_,
-                      request.like ? &table_.model_of(*request.like, model_) : nullptr);
+  auto choice = choose_model(request, searched, model_,
+                             request.like ? &table_.model_of(*request.like, model_) : nullptr);
+  // Keys that find nothing need no choice between models.
+  if (request.keys && !narrows && (!choice.refusal || choice.refusal->part == "collection"))
+    return {choice.model};
+  return choice;
 }
 
 bool catalog::changes_model_for(const search_request& request, const key_ranges& readable) const {

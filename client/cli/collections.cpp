@@ -36,7 +36,7 @@ struct collection_arguments {
 result<std::vector<query_rule>> rules_from(const collection_arguments& a) {
   std::vector<query_rule> rules;
   if (!a.rules_file.empty()) {
-    const auto text = read_text(a.rules_file, "FILE", "");
+    const auto text = read_text(a.rules_file, "FILE", {});
     if (!text) return text.error();
     auto list = net::read_json(*text, net::json_options{}.json_depth_max);
     if (!list) return failure{failure_kind::invalid, a.rules_file + ": " + list.error().detail};
@@ -66,7 +66,7 @@ result<collection_settings> settings_from(const collection_arguments& a) {
         client_vectors(*a.dimension, static_cast<vector_metric>(std::ranges::find(metric_names, a.metric) -
                                                                 metric_names.begin()));
   if (!a.synonyms_file.empty()) {
-    const auto text = read_text(a.synonyms_file, "FILE", "");
+    const auto text = read_text(a.synonyms_file, "FILE", {});
     if (!text) return text.error();
     std::istringstream lines{*text};
     for (std::string line; std::getline(lines, line);)

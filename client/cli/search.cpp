@@ -33,7 +33,7 @@ struct search_arguments : cli_options {
 result<std::vector<std::string>> listed_keys(const search_arguments& o) {
   std::vector<std::string> keys;
   if (!o.keys_file) return o.keys.value_or("").empty() ? keys : split_at_commas(*o.keys);
-  const auto text = read_text(*o.keys_file, "--keys-file", "", "one key per line is expected");
+  const auto text = read_text(*o.keys_file, "--keys-file", {}, "one key per line is expected");
   if (!text) return text.error();
   std::istringstream lines{*text};
   for (std::string key; std::getline(lines, key);) {
@@ -90,7 +90,7 @@ result<net::search_call> search_of(const search_arguments& o) {
 }
 
 exit_code run_searches(const search_arguments& o) {
-  const auto text = read_text(*o.searches_file, "--many", "");
+  const auto text = read_text(*o.searches_file, "--many", {});
   if (!text) return say(o, text.error());
   const auto asked = searches_from_json(*text);
   if (!asked) return say(o, asked.error());

@@ -19,9 +19,10 @@ inline constexpr std::size_t input_bytes_max = 6 * limits::command_bytes_max;
 
 /// All bytes, unchanged.
 result<std::string> read_bytes(const std::string& path, const std::string& missing);
-/// All text, as files::text_reader returns it.
+/// All text, as files::text_reader returns it. `encoding`: none if the command has no option for it.
 result<std::string> read_text(const std::string& path, const std::string& missing,
-                              const std::string& encoding, const char* binary_advice = "JSON is expected");
+                              const std::optional<std::string>& encoding,
+                              const char* binary_advice = "JSON is expected");
 
 void add_encoding_option(CLI::App* command, std::string& encoding);
 

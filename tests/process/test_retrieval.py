@@ -75,6 +75,8 @@ def test_lists_have_up_to_ten_thousand_elements(api, cli):
     lines = "\r\n".join([*MANY, "docs/b", ""]).encode()
     assert b"1 of 1," in cli.ok(*from_file, stdin=lines)
     assert "10000" in cli.refused(*from_file, stdin=lines + b"more", code=INVALID)
+    assert "--encoding" not in cli.refused(*from_file, stdin=b"caf\xe9 au lait\n", code=INVALID)
+    assert '"docs/b "' in cli.refused(*from_file, stdin=b"docs/b \n", code=NO)
     assert b"2 of 2," in cli.ok("search", "bbb", "--keys", "docs/b,docs/bc")
     cli.refused(*from_file, code=NO)
     cli.refused("search", "bbb", "--keys", "", code=NO)

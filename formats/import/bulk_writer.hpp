@@ -31,7 +31,8 @@ inline std::uint64_t count_refused_vectors(const std::vector<operation_result>& 
 
 inline std::string refused_vectors_text(std::uint64_t count) {
   return std::to_string(count) +
-         " values were written without their vectors: the cluster makes its own, or has another model";
+         " values were written without their vectors: the cluster makes its own, or has another model. "
+         "Your own vectors need a collection with client_vectors";
 }
 
 /// `Status`: the caller's result without a value. It is true if it is default-constructed.

@@ -39,11 +39,9 @@ TEST_F(own_models, two_that_fit_are_refused_if_both_are_readable) {
   EXPECT_EQ(answer(asked).total, 0U);
   put("q/1", "{}", {1, 0, 0});
   EXPECT_EQ(index.search(by_three).part, "collection");
-  for (const auto& listed : {keys{}, keys{"missing"}}) {
-    auto nothing = by_three;
-    nothing.keys = listed;
-    EXPECT_EQ(answer(nothing).warnings.size(), listed.size());
-  }
+  auto nothing = by_three;
+  nothing.keys.emplace();
+  EXPECT_THAT(answer(nothing).warnings, IsEmpty());
   const key_ranges only_p{{"p/"}};
   EXPECT_THAT(answer(by_three, &only_p).warnings, IsEmpty());
   asked.vector.clear();

@@ -26,8 +26,8 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
     """Connects to one node, or to several and switches to the next when one fails.
 
     ``host`` and ``port`` name the only node, or ``nodes`` lists several. An address is "host", "host:port", or a URL like
-    "https://db.example.com/troupe", where a proxy serves the nodes under that path. ``timeout`` is the time in seconds for
-    a call with all its attempts.
+    "https://db.example.com/troupe", where a proxy serves the nodes under that path. ``timeout`` is the time for a call with
+    all its attempts. Every duration is a string such as "30s", a timedelta or a number of seconds.
 
     ``token`` names the user if the cluster has access control; ``login`` gets one. ``headers`` go with every request.
     ``ssl_context`` is for https with a certificate authority or a client certificate of your own.
@@ -47,7 +47,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         host: str = "localhost",
         port: Optional[int] = None,
         nodes: Union[str, Sequence[str], None] = None,
-        timeout: float = 10.0,
+        timeout: Duration = 10.0,
         *,
         token: Optional[str] = None,
         headers: Optional[Mapping[str, str]] = None,

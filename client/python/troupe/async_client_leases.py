@@ -57,7 +57,9 @@ class AsyncLeaseMethods(AsyncListingMethods):
             more = bool(page.get("more"))
         return found
 
-    def lock(self, name: str, *, ttl: Duration = 10, timeout: Optional[float] = None, value: Any = None) -> AsyncLock:
+    def lock(
+        self, name: str, *, ttl: Duration = 10, timeout: Optional[Duration] = None, value: Any = None
+    ) -> AsyncLock:
         """A lock for ``async with``, which waits until nobody who asked before has it, or raises NotAcquired after
         ``timeout``.
 
@@ -68,7 +70,7 @@ class AsyncLeaseMethods(AsyncListingMethods):
         return AsyncLock(self._transport, self._settings, f"lock/{name}/", value, ttl, timeout)
 
     def election(
-        self, name: str, value: Any = None, *, ttl: Duration = 10, timeout: Optional[float] = None
+        self, name: str, value: Any = None, *, ttl: Duration = 10, timeout: Optional[Duration] = None
     ) -> AsyncLock:
         """A lock whose holder leads: ``leader`` returns its ``value``, such as the address of this program."""
         return AsyncLock(self._transport, self._settings, f"election/{name}/", value, ttl, timeout)

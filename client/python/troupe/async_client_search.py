@@ -7,6 +7,7 @@ from typing import Any, Dict, Iterable, List, Literal, Mapping, Optional, Sequen
 from . import collection, protocol, search, where
 from .async_client_base import AsyncClientBase
 from .collection import Collection, Keep, Rule
+from .ends import Duration
 from .errors import TroupeError
 from .retries import Request
 from .search import Facet, SearchResult
@@ -35,7 +36,7 @@ class AsyncSearchMethods(AsyncClientBase):
         vector: Optional[Vector] = None,
         consistency: str = "linearizable",
         min_revision: Optional[int] = None,
-        timeout: Optional[float] = None,
+        timeout: Optional[Duration] = None,
         wait_vectors: bool = False,
         explain: bool = False,
         values: bool = True,
@@ -87,7 +88,7 @@ class AsyncSearchMethods(AsyncClientBase):
         and an empty list finds nothing. ``ef`` is the effort of the search in the vector graph. With ``text_fallback``
         a hybrid search goes by words alone while its model is unavailable.
 
-        ``timeout`` is the time in seconds that a node waits for its index to reach the requested revision; by default
+        ``timeout`` is the time that a node waits for its index to reach the requested revision; by default
         half the time that the client gives to one node, so that it can try the others, too. With ``paged`` the result
         has a ``cursor`` for the next page. Only the node that created a cursor accepts it, so use a client with a
         single node.
@@ -118,7 +119,7 @@ class AsyncSearchMethods(AsyncClientBase):
         *,
         consistency: str = "linearizable",
         min_revision: Optional[int] = None,
-        timeout: Optional[float] = None,
+        timeout: Optional[Duration] = None,
         wait_vectors: bool = False,
     ) -> List[SearchResult]:
         """Answers up to 32 searches at one revision. If one of them is wrong, all fail.

@@ -57,7 +57,9 @@ class LeaseMethods(ListingMethods):
             more = bool(page.get("more"))
         return found
 
-    def lock(self, name: str, *, ttl: Duration = 10, timeout: Optional[float] = None, value: Any = None) -> Lock:
+    def lock(
+        self, name: str, *, ttl: Duration = 10, timeout: Optional[Duration] = None, value: Any = None
+    ) -> Lock:
         """A lock for ``with``, which waits until nobody who asked before has it, or raises NotAcquired after
         ``timeout``.
 
@@ -68,7 +70,7 @@ class LeaseMethods(ListingMethods):
         return Lock(self._transport, self._settings, f"lock/{name}/", value, ttl, timeout)
 
     def election(
-        self, name: str, value: Any = None, *, ttl: Duration = 10, timeout: Optional[float] = None
+        self, name: str, value: Any = None, *, ttl: Duration = 10, timeout: Optional[Duration] = None
     ) -> Lock:
         """A lock whose holder leads: ``leader`` returns its ``value``, such as the address of this program."""
         return Lock(self._transport, self._settings, f"election/{name}/", value, ttl, timeout)

@@ -8,6 +8,7 @@ from . import listings, protocol
 from .client_base import ClientBase
 from .watch import Watch
 from .changes import Changes
+from .ends import Duration
 from .values import Key
 
 
@@ -93,7 +94,7 @@ class ListingMethods(ClientBase):
         values: bool = True,
         previous: bool = False,
         from_revision: Optional[int] = None,
-        timeout: Optional[float] = None,
+        timeout: Optional[Duration] = None,
     ) -> Watch:
         """Iterates over what happens to the keys that begin with ``prefix``, or to one ``key``, as Events, without an
         end.
@@ -102,7 +103,7 @@ class ListingMethods(ClientBase):
         step. With ``filter``, a query like that of ``search``, only values that match it before or after an event are
         watched. ``previous`` adds to each event what the key was before, and ``values=False`` omits the values.
 
-        With ``timeout`` the iteration ends when nothing has happened for so many seconds. Iterating once more goes on
+        With ``timeout`` the iteration ends when nothing has happened for so long. Iterating once more goes on
         there.
         """
         changes = Changes(prefix, key, from_revision, filter, values, previous)

@@ -15,7 +15,7 @@ from .transport import Transport
 from .watch import longest_poll
 from .changes import Changes
 from .deadline import GRACE, Deadline
-from .ends import Duration
+from .ends import Duration, seconds
 from .errors import (
     Compacted,
     Conflict,
@@ -49,14 +49,14 @@ class Lock:
     """
 
     def __init__(
-        self, transport: Transport, settings: Settings, folder: str, value: Any, ttl: Duration, timeout: Optional[float]
+        self, transport: Transport, settings: Settings, folder: str, value: Any, ttl: Duration, timeout: Optional[Duration]
     ):
         self._transport = transport
         self._settings = settings
         self._folder = folder
         self._value = value
         self._ttl = ttl
-        self._timeout = timeout
+        self._timeout = None if timeout is None else seconds("timeout", timeout)
         self._gate = Gate()
         self._holder: Optional[_Candidate] = None
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, TypeVar, Union
 
 from . import values
+from .ends import Duration, seconds
 from .errors import InvalidRequest, ServerError
 from .retries import attempt_limit
 from .search_options import Box, FacetQuery, Near, members_of
@@ -129,9 +130,9 @@ def quoted(text: str) -> str:
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
-def wait_of(timeout: Optional[float], settings: Settings) -> float:
+def wait_of(timeout: Optional[Duration], settings: Settings) -> float:
     """Seconds that a node waits for its index: by default half the time that it has to answer."""
-    wait = attempt_limit(settings) / 2 if timeout is None else timeout
+    wait = min(attempt_limit(settings) / 2, WAIT_MAX) if timeout is None else seconds("timeout", timeout)
     if not 0.001 <= wait <= WAIT_MAX:
         raise InvalidRequest(f"timeout must be from 0.001 to {WAIT_MAX:g} seconds")
     return min(wait, settings.timeout)

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import Dict, List, Mapping, Optional, Sequence, Union
 from urllib.parse import quote, unquote, urlsplit
 
+from .ends import Duration, seconds
 from .errors import InvalidRequest
 
 # A cluster remembers an Idempotency-Key for ten minutes; after that a retry would count as a new write.
@@ -78,14 +79,15 @@ def settings_of(
     host: str,
     port: Optional[int],
     nodes: Union[str, Sequence[str], None],
-    timeout: float,
+    timeout: Duration,
     token: Optional[str],
     headers: Optional[Mapping[str, str]],
     ssl_context: Optional[ssl.SSLContext],
     idempotency_keys: bool,
 ) -> Settings:
     """Checks the arguments of a client. Raises InvalidRequest."""
-    if isinstance(timeout, bool) or not isinstance(timeout, (int, float)) or not 0 < timeout <= _TIMEOUT_MAX:
+    limit = seconds("timeout", timeout)
+    if isinstance(timeout, bool) or not 0 < limit <= _TIMEOUT_MAX:
         raise InvalidRequest(f"timeout must be more than 0 and at most {_TIMEOUT_MAX:g} seconds")
     addresses = _addresses(host, port, nodes)
     checked = _checked_headers(headers or {})
@@ -95,7 +97,7 @@ def settings_of(
         checked["Authorization"] = _header("Authorization", f"Bearer {bare or token}")
     if ssl_context is None and any(address.tls for address in addresses):
         ssl_context = ssl.create_default_context()
-    return Settings(addresses, timeout, checked, ssl_context, idempotency_keys)
+    return Settings(addresses, limit, checked, ssl_context, idempotency_keys)
 
 
 def _addresses(host: str, port: Optional[int], nodes: Union[str, Sequence[str], None]) -> List[Address]:

@@ -8,6 +8,7 @@ from . import protocol
 from .transport import Transport
 from .changes import Changes, Event
 from .deadline import Deadline
+from .ends import Duration, seconds
 from .errors import Compacted, OtherCluster, Unavailable
 from .retries import Memory
 from .settings import Settings
@@ -31,10 +32,10 @@ class Watch:
     the history, or another cluster has replaced the one that was watched.
     """
 
-    def __init__(self, transport: Transport, settings: Settings, changes: Changes, timeout: Optional[float]):
+    def __init__(self, transport: Transport, settings: Settings, changes: Changes, timeout: Optional[Duration]):
         self._transport = transport
         self._changes = changes
-        self._timeout = timeout
+        self._timeout = None if timeout is None else seconds("timeout", timeout)
         self._wait = longest_poll(settings)
         self._memory = Memory(preferred=transport.memory.preferred)
         if changes.revision is not None:

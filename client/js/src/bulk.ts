@@ -8,6 +8,9 @@ import type { Vectors } from "./vectors.js";
 
 /** Characters at which a batch ends. Every cluster with default limits takes a larger body. */
 const BATCH_SIZE = 1 << 20;
+/** Items that a node takes in one write, and in one that waits for their vectors. */
+const BATCH_ITEMS = 100_000;
+const BATCH_EMBEDDED = 256;
 
 export type Source<T> = Iterable<T> | AsyncIterable<T>;
 /** With vectors, if the collection or the cluster takes them from clients. */
@@ -19,6 +22,7 @@ export interface BulkOptions extends CallOptions {
 }
 
 export interface BulkSetOptions extends BulkOptions, Expiry {
+  /** As in `set`. A write then has at most 256 items, so more need `batch`. */
   embed?: boolean | undefined;
   /** As in `set`, for the entries without a new vector. */
   keepVector?: boolean | undefined;
@@ -31,11 +35,12 @@ export function isSource(items: unknown): items is Source<unknown> {
 /** Returns the revision of the last write. There is one without items too, for its revision. */
 export async function writeAll<T>(
   items: Source<T>,
-  batch: number | undefined,
+  { batch, embed }: Pick<BulkSetOptions, "batch" | "embed">,
   shown: (item: T) => unknown,
   write: (list: Verbatim[]) => Promise<number>,
 ): Promise<number> {
   if (batch !== undefined && wholeNumber("batch", batch) < 1) throw new InvalidRequest("batch must be at least 1");
+  const most = Math.min(Number(batch), embed ? BATCH_EMBEDDED : BATCH_ITEMS);
   let pending: Verbatim[] = [];
   let size = 0;
   let done = 0;
@@ -45,7 +50,7 @@ export async function writeAll<T>(
       const text = stringifyJson(shown(item));
       pending.push(new Verbatim(text));
       size += text.length;
-      if (batch === undefined || (pending.length < batch && size < BATCH_SIZE)) continue;
+      if (batch === undefined || (pending.length < most && size < BATCH_SIZE)) continue;
       revision = await write(pending);
       done += pending.length;
       pending = [];

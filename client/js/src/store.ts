@@ -156,7 +156,7 @@ export class Store {
     };
     const target = targetOf("/v1/bulk", keys.embedQuery(options.embed));
     const entries: Source<unknown> = isSource(items) ? items : Object.entries(items);
-    return writeAll(entries, options.batch, shown, (list) =>
+    return writeAll(entries, options, shown, (list) =>
       this.revisionOf(noteVectors(post(target, { items: list })), options),
     );
   }
@@ -167,7 +167,7 @@ export class Store {
     if (!isSource(list) || ArrayBuffer.isView(list))
       throw new InvalidRequest("bulkDelete takes an array of keys; delete() takes one");
     const shown = (one: Key | { key: Key }) => keyInJson((one as { key?: Key } | undefined)?.key ?? (one as Key));
-    return writeAll(list, options.batch, shown, (some) => this.revisionOf(post("/v1/bulk", { delete: some }), options));
+    return writeAll(list, options, shown, (some) => this.revisionOf(post("/v1/bulk", { delete: some }), options));
   }
 
   /** Runs `success` if all compares hold, otherwise `failure`, at one revision. Operations see those before them. */

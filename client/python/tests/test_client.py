@@ -163,6 +163,15 @@ def test_a_long_import_is_split(client, server):
     assert len(dict(client.scan())) == 7
 
 
+def test_a_batch_has_no_more_items_than_a_node_takes(client, server):
+    rows = {f"k{number}": "text" for number in range(300)}
+    client.bulk_set(rows, embed=True, batch=1000)
+    client.bulk_set(rows, embed=True)
+    assert bulk_sizes(server) == [256, 44, 300], "without batch it stays one write"
+    client.bulk_delete(["k"] * 100_001, batch=200_000)
+    assert [len(body["delete"]) for body in server.bulks[3:]] == [100_000, 1]
+
+
 def test_a_failed_import_says_how_far_it_came(client, server):
     server.script.extend([("normal",), ("normal",), problem(413, "urn:troupe:problem:too-large")])
     with pytest.raises(TooLarge) as caught:

@@ -195,6 +195,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
 
         For a long import set ``batch``: then the items are stored in order, in writes of at most so many items and about
         1 MiB, each at its own revision. If one fails, the exception's ``done`` is the number of items stored before.
+        With ``embed`` a write has at most 256 items, so more need ``batch``.
 
         ``vectors`` maps some or all of the keys to a vector or to several, where clients supply the vectors.
         ``ttl`` and ``lease`` are those of ``set``, for all items; ``keep_vector`` is for those without a new vector.

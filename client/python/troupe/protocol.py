@@ -18,6 +18,8 @@ from .write_warnings import log_warnings
 
 # Bytes of the body at which a batch of a long import ends. Every cluster with default limits takes a larger one.
 _BATCH_BYTES = 1 << 20
+# Items that a node takes in one write, and in one that waits for their vectors.
+_BATCH_ITEMS, _BATCH_EMBEDDED = 100_000, 256
 # Keys on one page of a scan, if the node does not choose fewer.
 _PAGE = 1000
 
@@ -176,7 +178,7 @@ class Bulk:
         if batch is not None and whole_number("batch", batch) < 1:
             raise InvalidRequest("batch must be at least 1")
         self._target = "/v1/bulk" + embed_query(embed)
-        self._batch = batch
+        self._batch = None if batch is None else min(batch, _BATCH_EMBEDDED if embed else _BATCH_ITEMS)
         self._pending: List[bytes] = []
         self._size = 0
         self.done = 0  # items that have been written

@@ -40,7 +40,7 @@ export async function writeAll<T>(
   write: (list: Verbatim[]) => Promise<number>,
 ): Promise<number> {
   if (batch !== undefined && wholeNumber("batch", batch) < 1) throw new InvalidRequest("batch must be at least 1");
-  const most = Math.min(Number(batch), embed ? BATCH_EMBEDDED : BATCH_ITEMS);
+  const most = embed ? BATCH_EMBEDDED : BATCH_ITEMS;
   let pending: Verbatim[] = [];
   let size = 0;
   let done = 0;
@@ -50,7 +50,7 @@ export async function writeAll<T>(
       const text = stringifyJson(shown(item));
       pending.push(new Verbatim(text));
       size += text.length;
-      if (batch === undefined || (pending.length < most && size < BATCH_SIZE)) continue;
+      if (batch === undefined || (pending.length < batch && pending.length < most && size < BATCH_SIZE)) continue;
       revision = await write(pending);
       done += pending.length;
       pending = [];

@@ -23,7 +23,7 @@ import { Store } from "./store.js";
 import { Deadline } from "./time.js";
 import { branchResult, type Txn, txnRequest, type WireBranch } from "./transactions.js";
 import { Transport } from "./transport.js";
-import type { Int64, Key } from "./values.js";
+import { bytesOf, type Int64, type Key } from "./values.js";
 import { Watch, type WatchOptions } from "./watch.js";
 
 export interface RequestOptions extends CallOptions {
@@ -178,8 +178,8 @@ export class Client extends Store {
   }
 
   /** Whether this is one of the first `limit` calls for `name` within the time `per`, which the first one begins. */
-  async rateLimit(name: string, limit: number, per: Duration, { signal }: CallOptions = {}): Promise<boolean> {
-    const key = `rate/${name}`;
+  async rateLimit(name: Key, limit: number, per: Duration, { signal }: CallOptions = {}): Promise<boolean> {
+    const key = name instanceof Uint8Array ? Uint8Array.from([...bytesOf("rate/"), ...name]) : `rate/${name}`;
     const deadline = new Deadline(this.transport.settings.timeout);
     // A transaction can neither compare nor read a TTL, and somebody may have written the counter without one.
     const counter = await this.getItem(key, { signal });

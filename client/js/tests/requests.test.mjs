@@ -19,4 +19,14 @@ describe("requests", LIMIT, () => {
       [256, 44, 300, 100_000, 1],
     );
   });
+
+  it("counts the bytes of a name as its text in a rate limit", async (t) => {
+    const server = await scripted(t, json({}, 403));
+    for (const name of ["é", Uint8Array.of(0xc3, 0xa9), Uint8Array.of(0xff)])
+      await assert.rejects(new Client(server.address).rateLimit(name, 1, "1m"));
+    assert.deepEqual(
+      server.requests.map(({ url }) => url.split("%2F")[1]),
+      ["%C3%A9", "%C3%A9", "%FF"],
+    );
+  });
 });

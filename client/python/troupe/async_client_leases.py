@@ -12,6 +12,7 @@ from .deadline import Deadline
 from .ends import Duration, lease_id
 from .errors import is_from_other_cluster
 from .leasing import LeaseStatus
+from .values import Key, named_key
 
 
 class AsyncLeaseMethods(AsyncListingMethods):
@@ -58,7 +59,7 @@ class AsyncLeaseMethods(AsyncListingMethods):
         return found
 
     def lock(
-        self, name: str, *, ttl: Duration = 10, timeout: Optional[Duration] = None, value: Any = None
+        self, name: Key, *, ttl: Duration = 10, timeout: Optional[Duration] = None, value: Any = None
     ) -> AsyncLock:
         """A lock for ``async with``, which waits until nobody who asked before has it, or raises NotAcquired after
         ``timeout``.
@@ -67,16 +68,16 @@ class AsyncLeaseMethods(AsyncListingMethods):
         says so, and its ``token`` and ``held`` protect data from a program that has not noticed. ``value`` is shown to
         others under "lock/NAME/"; by default it is the host and the process.
         """
-        return AsyncLock(self._transport, self._settings, f"lock/{name}/", value, ttl, timeout)
+        return AsyncLock(self._transport, self._settings, named_key("lock/", name, "/"), value, ttl, timeout)
 
     def election(
-        self, name: str, value: Any = None, *, ttl: Duration = 10, timeout: Optional[Duration] = None
+        self, name: Key, value: Any = None, *, ttl: Duration = 10, timeout: Optional[Duration] = None
     ) -> AsyncLock:
         """A lock whose holder leads: ``leader`` returns its ``value``, such as the address of this program."""
-        return AsyncLock(self._transport, self._settings, f"election/{name}/", value, ttl, timeout)
+        return AsyncLock(self._transport, self._settings, named_key("election/", name, "/"), value, ttl, timeout)
 
-    async def leader(self, name: str) -> Any:
+    async def leader(self, name: Key) -> Any:
         """Returns the ``value`` with which the present leader of an election stood for it, or None."""
-        folder = f"election/{name}/"
+        folder = named_key("election/", name, "/")
         candidates = leasing.queue_of(folder, [item async for item in self.scan(folder, items=True)])
         return candidates[0].value if candidates else None

@@ -18,7 +18,7 @@ from .errors import InvalidRequest, OtherCluster, TroupeError
 from .protocol import Item
 from .settings import settings_of
 from .transactions import Compare, Incr, Operation, Txn, TxnResult
-from .values import Key
+from .values import Key, named_key
 from .vectors import Vectors
 
 
@@ -264,12 +264,12 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
             return False
         return True
 
-    def rate_limit(self, name: str, limit: int, per: Duration) -> bool:
+    def rate_limit(self, name: Key, limit: int, per: Duration) -> bool:
         """Whether this is one of the first ``limit`` calls for ``name`` within the time ``per``, which the first one begins.
 
         The count is the key "rate/NAME", which ends after that time. If somebody has written it without a TTL, it gets one.
         """
-        key, deadline = f"rate/{name}", Deadline(self._settings.timeout)
+        key, deadline = named_key("rate/", name), Deadline(self._settings.timeout)
         begin = Incr(key, ttl=duration(per))
         # A transaction can neither compare nor read a TTL.
         counter = self.get_item(key)

@@ -12,6 +12,7 @@ from .deadline import Deadline
 from .ends import Duration, lease_id
 from .errors import is_from_other_cluster
 from .leasing import LeaseStatus
+from .values import Key, named_key
 
 
 class LeaseMethods(ListingMethods):
@@ -58,7 +59,7 @@ class LeaseMethods(ListingMethods):
         return found
 
     def lock(
-        self, name: str, *, ttl: Duration = 10, timeout: Optional[Duration] = None, value: Any = None
+        self, name: Key, *, ttl: Duration = 10, timeout: Optional[Duration] = None, value: Any = None
     ) -> Lock:
         """A lock for ``with``, which waits until nobody who asked before has it, or raises NotAcquired after
         ``timeout``.
@@ -67,16 +68,16 @@ class LeaseMethods(ListingMethods):
         says so, and its ``token`` and ``held`` protect data from a program that has not noticed. ``value`` is shown to
         others under "lock/NAME/"; by default it is the host and the process.
         """
-        return Lock(self._transport, self._settings, f"lock/{name}/", value, ttl, timeout)
+        return Lock(self._transport, self._settings, named_key("lock/", name, "/"), value, ttl, timeout)
 
     def election(
-        self, name: str, value: Any = None, *, ttl: Duration = 10, timeout: Optional[Duration] = None
+        self, name: Key, value: Any = None, *, ttl: Duration = 10, timeout: Optional[Duration] = None
     ) -> Lock:
         """A lock whose holder leads: ``leader`` returns its ``value``, such as the address of this program."""
-        return Lock(self._transport, self._settings, f"election/{name}/", value, ttl, timeout)
+        return Lock(self._transport, self._settings, named_key("election/", name, "/"), value, ttl, timeout)
 
-    def leader(self, name: str) -> Any:
+    def leader(self, name: Key) -> Any:
         """Returns the ``value`` with which the present leader of an election stood for it, or None."""
-        folder = f"election/{name}/"
+        folder = named_key("election/", name, "/")
         candidates = leasing.queue_of(folder, [item for item in self.scan(folder, items=True)])
         return candidates[0].value if candidates else None

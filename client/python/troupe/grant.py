@@ -11,6 +11,7 @@ from .deadline import Deadline
 from .ends import Duration
 from .errors import OtherCluster, OutcomeUnknown, TroupeError, Unavailable
 from .process import this_process
+from .values import Key
 
 # Seconds that a release may take although the lease is lost. Few, because its holder has to stop working.
 _RELEASE_MIN = 1.0
@@ -25,7 +26,7 @@ class Grant:
     def __init__(self, transport: Transport, hold: leasing.Hold) -> None:
         self.hold = hold
         #: A key and its create_revision. Each renewal checks it, and without that key the lease counts as lost.
-        self.guarded: Optional[Tuple[str, int]] = None
+        self.guarded: Optional[Tuple[Key, int]] = None
         self.released = False
         self._transport = transport
         self._process = this_process()

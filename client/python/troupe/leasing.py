@@ -13,7 +13,7 @@ from .errors import OtherCluster, error_from_answer, is_from_other_cluster
 from .http1 import Answer
 from .protocol import Item, field, json_in, post
 from .retries import Request
-from .values import whole_number
+from .values import Key, whole_number
 
 # Leases from grant_lease and lease whose cluster a client remembers; the oldest are forgotten first.
 _ORIGINS_MAX = 100_000
@@ -95,15 +95,15 @@ class Origins:
         return clusters.pop() if clusters else None
 
 
-def queue_of(folder: str, items: Iterable[Item]) -> List[Item]:
+def queue_of(folder: Key, items: Iterable[Item]) -> List[Item]:
     """Those who want a lock or stand for an election, in the order in which they came. The first one has it."""
     # Longer keys belong to the lock "a/b", whose folder is in that of the lock "a".
     return sorted((one for one in items if len(one.key) == len(place_in(folder, 0))), key=lambda one: one.create_revision)
 
 
-def place_in(folder: str, lease: int) -> str:
+def place_in(folder: Key, lease: int) -> Key:
     """The key of the one who waits with this lease."""
-    return f"{folder}{lease:016x}"
+    return f"{folder}{lease:016x}" if isinstance(folder, str) else b"%s%016x" % (folder, lease)
 
 
 def now() -> float:

@@ -33,6 +33,7 @@ from .protocol import Item
 from .retries import Request
 from .settings import Settings
 from .transactions import Compare
+from .values import Key
 
 # Seconds before the next attempt when the cluster does not serve.
 _PAUSE = 0.2
@@ -49,7 +50,7 @@ class Lock:
     """
 
     def __init__(
-        self, transport: Transport, settings: Settings, folder: str, value: Any, ttl: Duration, timeout: Optional[Duration]
+        self, transport: Transport, settings: Settings, folder: Key, value: Any, ttl: Duration, timeout: Optional[Duration]
     ):
         self._transport = transport
         self._settings = settings
@@ -167,7 +168,7 @@ class Lock:
 class _Candidate:
     """One place in the queue, which lasts as long as its lease."""
 
-    def __init__(self, transport: Transport, grant: Grant, folder: str, deadline: Deadline, poll: float):
+    def __init__(self, transport: Transport, grant: Grant, folder: Key, deadline: Deadline, poll: float):
         self.grant = grant
         self.key = leasing.place_in(folder, grant.hold.id)
         self.token = 0  # the revision that created the key, once that was read

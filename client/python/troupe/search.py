@@ -149,7 +149,7 @@ def body_of(wait: Optional[float], **members: Any) -> Dict[str, Any]:
         body["prefix"] = values.key_in_json(body["prefix"]) if body["prefix"] else ""
     for name in ("fields", "select", "boost"):
         if name in body:
-            body[name] = [str(one) for one in _list_of(name, body[name])]
+            body[name] = [values.text_of(one) for one in _list_of(name, body[name])]
     for name in ("near", "box"):
         if isinstance(body.get(name), (Near, Box)):
             body[name] = members_of(body[name])

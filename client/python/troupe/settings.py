@@ -12,6 +12,7 @@ from urllib.parse import quote, unquote, urlsplit
 
 from .ends import Duration, seconds
 from .errors import InvalidRequest
+from .values import text_of
 
 # A cluster remembers an Idempotency-Key for ten minutes; after that a retry would count as a new write.
 _TIMEOUT_MAX = 300.0
@@ -93,7 +94,7 @@ def settings_of(
     checked = _checked_headers(headers or {})
     if token is not None:
         # Reading a token file leaves a line end, and perhaps a byte order mark.
-        bare = str(token).lstrip("\ufeff").strip(" \t\r\n")
+        bare = text_of(token).lstrip("\ufeff").strip(" \t\r\n")
         checked["Authorization"] = _header("Authorization", f"Bearer {bare or token}")
     if ssl_context is None and any(address.tls for address in addresses):
         ssl_context = ssl.create_default_context()

@@ -98,6 +98,26 @@ def key_from_json(shown: Any) -> Key:
     return shown
 
 
+def key_text(key: Key) -> str:
+    """A key as a str, for type checkers: ``key_text(hit.key)``. Raises InvalidRequest unless it is UTF-8."""
+    try:
+        return key if isinstance(key, str) else str(key, "utf-8")
+    except UnicodeDecodeError:
+        raise InvalidRequest(f"{key!r} is not text in UTF-8") from None
+
+
+def text_of(given: Any) -> str:
+    """As ``str``, which would turn b"a" into "b'a'"."""
+    return key_text(bytes(given)) if isinstance(given, (bytes, bytearray, memoryview)) else str(given)
+
+
+def named_key(before: str, name: Key, after: str = "") -> Key:
+    """The key or prefix for the name of a lock, an election or a rate limit, as answers would have it."""
+    if not isinstance(name, (bytes, bytearray, memoryview)):
+        return f"{before}{name}{after}"
+    return key_from_json(key_in_json(before.encode() + name + after.encode()))
+
+
 def whole_number(name: str, given: Any) -> int:
     if isinstance(given, bool) or not isinstance(given, int):
         raise InvalidRequest(f"{name} must be an int, not {given!r}")

@@ -32,7 +32,7 @@ export { quoted, splitHighlight } from "./search.js";
 export type { ClientOptions } from "./settings.js";
 export type { RawItem } from "./store.js";
 export type { BranchResult, Compare, Operation, RangeResult, Txn, TxnResult } from "./transactions.js";
-export { type Int64, type Item, type Key, type MediaType, Raw } from "./values.js";
+export { type Int64, type Item, type Key, keyText, type MediaType, Raw } from "./values.js";
 export type { Vector, Vectors } from "./vectors.js";
 export type { Watch, WatchEvent, WatchOptions } from "./watch.js";
 export type { Where, WhereResult } from "./where.js";

@@ -66,9 +66,20 @@ const encoder = new TextEncoder();
  * @internal Its type exists only with the DOM library.
  */
 export const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+const strictDecoder = new TextDecoder("utf-8", { ignoreBOM: true, fatal: true });
 
 export function bytesOf(content: string | Uint8Array): Uint8Array {
   return typeof content === "string" ? encoder.encode(wellFormed(content)) : content;
+}
+
+/** A key as a string, for the compiler: `keyText(hit.key)`. Throws `InvalidRequest` unless it is UTF-8. */
+export function keyText(key: Key): string {
+  const checked = checkedBound(key);
+  try {
+    return typeof checked === "string" ? checked : strictDecoder.decode(checked);
+  } catch {
+    throw new InvalidRequest(`the key with the bytes ${Array.from(bytesOf(checked)).join()} is not text in UTF-8`);
+  }
 }
 
 export function base64Of(content: string | Uint8Array): { base64: string } {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Client } from "troupe";
+import { Client, keyText } from "troupe";
 import { LIMIT } from "./support/cluster.mjs";
 import { json, scripted } from "./support/server.mjs";
 
@@ -28,5 +28,10 @@ describe("requests", LIMIT, () => {
       server.requests.map(({ url }) => url.split("%2F")[1]),
       ["%C3%A9", "%C3%A9", "%FF"],
     );
+  });
+
+  it("gives a key as text, unless that would be another key", () => {
+    assert.deepEqual(["é", Buffer.from("\ufeffé")].map(keyText), ["é", "\ufeffé"]);
+    assert.throws(() => keyText(Uint8Array.of(0xff)), { name: "InvalidRequest", message: /not text/ });
   });
 });

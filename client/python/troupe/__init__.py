@@ -31,6 +31,7 @@ from .protocol import Item, VectorItem
 from .search import Correction, FacetRange, FacetValue, Highlight, Hit, Passage, SearchResult, quoted
 from .search_options import Box, FacetQuery, Near
 from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
+from .values import key_text
 from .where import WhereResult
 
 __all__ = [
@@ -86,5 +87,6 @@ __all__ = [
     "VectorItem",
     "Version",
     "WhereResult",
+    "key_text",
     "quoted",
 ]

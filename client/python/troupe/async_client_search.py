@@ -12,7 +12,7 @@ from .errors import TroupeError
 from .retries import Request
 from .search import Facet, SearchResult
 from .search_options import Box, Near
-from .values import Key, encode
+from .values import Key, decode, encode
 from .vectors import Vector
 from .where import WhereResult
 
@@ -159,7 +159,7 @@ class AsyncSearchMethods(AsyncClientBase):
         dry_run: bool = False,
     ) -> WhereResult:
         """As ``delete_where``, but applies a JSON Merge Patch to each value, as ``patch`` does."""
-        encode(protocol.merge_patch(patch))  # refuses what JSON would change
+        patch = decode(*encode(protocol.merge_patch(patch)))  # as ``patch`` would send it
         return await self._change_where(
             "/v1/search/patch", filter=filter, patch=patch, collection=collection, prefix=prefix, dry_run=dry_run
         )

@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import base64
+import dataclasses
 import json
 import math
+from datetime import date, time
+from decimal import Decimal
 from typing import Any, Dict, Tuple, Union
+from uuid import UUID
 
 from .errors import InvalidRequest, ServerError
 
@@ -29,7 +33,7 @@ def encode(value: Any) -> Tuple[str, bytes]:
     if isinstance(value, (bytes, bytearray, memoryview)):
         return BYTES, bytes(value)
     _check(value, 0)
-    return JSON, _utf8(json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":")))
+    return JSON, _utf8(json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_json_form))
 
 
 def decode(media_type: str, body: bytes) -> Any:
@@ -151,7 +155,31 @@ def _check(value: Any, depth: int) -> None:
                 raise InvalidRequest(f"the name {name!r} of a JSON object is not a str")
             _check(element, depth + 1)
         return
+    _check(_json_form(value), depth)
+
+
+def _json_form(value: Any) -> Any:
+    """What is stored for a type that JSON lacks. Filters can compare the times and numbers."""
+    if isinstance(value, (date, time)):
+        return value.isoformat()
+    if isinstance(value, UUID):
+        return str(value)
+    if isinstance(value, Decimal):
+        return _number(value)
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return {one.name: getattr(value, one.name) for one in dataclasses.fields(value)}
     raise InvalidRequest(f"{type(value).__name__} is not a JSON value, str or bytes")
+
+
+def _number(value: Decimal) -> Union[int, float]:
+    if not value.is_finite():
+        raise InvalidRequest(f"{value} is not a JSON value")
+    near = float(value)
+    if math.isfinite(near) and value == value.to_integral_value():
+        return int(value)
+    if Decimal(repr(near)) != value:
+        raise InvalidRequest(f"the Decimal {value} would lose digits as a number; round it, or store its str()")
+    return near
 
 
 def _plain(value: Any) -> bool:

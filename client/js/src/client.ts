@@ -1,5 +1,6 @@
 import { Access, type Identity, newToken, type Token, type TokenOptions, whoami } from "./access.js";
-import { type ClusterStatus, Members } from "./cluster.js";
+import { Memory } from "./attempts.js";
+import { backupIn, type BackupStatus, type ClusterStatus, Members } from "./cluster.js";
 import { Collections } from "./collections.js";
 import { InvalidRequest } from "./errors.js";
 import { camelCased } from "./json.js";
@@ -79,6 +80,31 @@ export class Client extends Store {
     const freshness = { consistency, minRevision, waitVectors, timeout };
     const request = searchRequest("/v1/search", searchInJson(q, parameters), freshness, this.transport.settings);
     return searchResultOf(await this.transport.json<WireResult>(request, { signal }, "hits", "total"));
+  }
+
+  /**
+   * The pages of a search, with up to `limit` hits each. They show the results of the first request, up to 10,000
+   * hits. Throws `CursorGone` if the node that has them is lost, or was not asked for a minute.
+   */
+  async *searchPages<T = unknown>(
+    q?: string,
+    options: SearchParameters & Freshness = {},
+  ): AsyncGenerator<SearchResult<T>, void, undefined> {
+    const { signal, consistency, minRevision, waitVectors, timeout, ...parameters } = options;
+    if (parameters.limit === 0 || "paged" in parameters || "cursor" in parameters)
+      throw new InvalidRequest("searchPages needs a limit above 0, and sets paged and cursor itself");
+    const body = { ...searchInJson(q, parameters), paged: true };
+    const freshness = { consistency, minRevision, waitVectors, timeout };
+    // Only one node knows the cursor, and other calls may turn the client to another.
+    const memory = new Memory(this.transport.memory.preferred);
+    let cursor: string | undefined;
+    do {
+      const request = searchRequest("/v1/search", { ...body, cursor }, freshness, this.transport.settings);
+      const answer = await this.transport.call(request, { signal, memory });
+      const page = searchResultOf<T>(jsonIn<WireResult>(answer, "hits", "total"));
+      cursor = page.cursor;
+      yield page;
+    } while (cursor);
   }
 
   /** Up to 32 searches in one request, all at one revision. */
@@ -207,6 +233,11 @@ export class Client extends Store {
 
   async cluster(options: CallOptions = {}): Promise<ClusterStatus> {
     return camelCased(await this.transport.json({ method: "GET", target: "/v1/cluster" }, options)) as ClusterStatus;
+  }
+
+  /** How far the continuous backup reaches. Undefined if the node knows of none. */
+  async backupStatus(options: CallOptions = {}): Promise<BackupStatus | undefined> {
+    return backupIn(await this.cluster(options));
   }
 
   /** Has the values embedded again that the embedding endpoint refused. */

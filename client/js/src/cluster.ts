@@ -101,6 +101,32 @@ export interface ClusterStatus {
   leaderHealth?: Health;
 }
 
+/** Of the continuous backup, as the leader last reported it. A time is undefined while none is known. */
+export interface BackupStatus {
+  target: string;
+  /** The newest moment that can be restored. */
+  restorableTime: Date | undefined;
+  restorableRevision: number;
+  fullBackupTime: Date | undefined;
+  /** Why the last upload failed. */
+  problem: string | undefined;
+}
+
+type WireBackup = Pick<BackupStatus, "target" | "restorableRevision"> &
+  Record<"restorableTime" | "fullBackupTime" | "problem", string | null>;
+
+export function backupIn({ backup }: ClusterStatus & { backup?: WireBackup }): BackupStatus | undefined {
+  const dateOf = (shown: string | null) => (shown ? new Date(shown) : undefined);
+  return (
+    backup && {
+      ...backup,
+      restorableTime: dateOf(backup.restorableTime),
+      fullBackupTime: dateOf(backup.fullBackupTime),
+      problem: backup.problem ?? undefined,
+    }
+  );
+}
+
 export interface MemberOptions extends CallOptions {
   /** The peer address, if the node has not announced it. */
   peer?: string | undefined;

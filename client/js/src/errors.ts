@@ -16,7 +16,7 @@ export class TroupeError extends Error {
   readonly status: number | undefined;
   /** The problem type (RFC 9457), if the answer had one. */
   readonly type: string | undefined;
-  /** Of a bulk write in batches or a change by filter: the number of items that were written before the error. */
+  /** Of a bulk write in batches, an import or a change by filter: the items that were written before the error. */
   done = 0;
 
   constructor(message: string, { status, type, cause }: ErrorDetails = {}) {

@@ -2,9 +2,19 @@ export type { Access, Identity, KeyRange, Permission, Role, Token, TokenInfo, To
 export type { DirectoryOptions, DirectoryPage, Version, Versions, VersionsOptions } from "./browse.js";
 export type { BulkOptions, BulkSetOptions, Entry } from "./bulk.js";
 export { Client, type RequestOptions } from "./client.js";
-export type { ClusterStatus, Health, Member, Members, ResidentMemory, SearchStatus, Usage } from "./cluster.js";
+export type {
+  BackupStatus,
+  ClusterStatus,
+  Health,
+  Member,
+  Members,
+  ResidentMemory,
+  SearchStatus,
+  Usage,
+} from "./cluster.js";
 export type { ClientVectors, Collection, Collections, CollectionSettings, DropOptions, Rule } from "./collections.js";
 export * from "./errors.js";
+export type { ImportOptions, ImportResult, ImportSource } from "./imports.js";
 export { parseJson, stringifyJson } from "./json.js";
 export type { Conditions, SetOptions } from "./keys.js";
 export type { Lease } from "./lease.js";

@@ -60,6 +60,7 @@ const BY_PROBLEM = new Map<string | undefined, typeof errors.TroupeError>([
   ["bad-search", errors.BadSearch],
   ["change-incomplete", errors.OutcomeUnknown],
   ["cursor-gone", errors.CursorGone],
+  ["import-incomplete", errors.OutcomeUnknown],
   ["index-behind", errors.IndexBehind],
   ["other-cluster", errors.OtherCluster],
   ["outcome-unknown", errors.OutcomeUnknown],
@@ -71,6 +72,7 @@ interface Problem {
   detail?: string;
   revision?: number;
   changed?: number;
+  written?: number;
   part?: string;
   position?: [number, number];
   indexed_revision?: number;
@@ -143,7 +145,7 @@ export function errorOf(answer: Answer): errors.TroupeError {
   const details = { status, type: typeof problem.type === "string" ? problem.type : undefined };
   const kind = BY_PROBLEM.get(new errors.TroupeError("", details).problem) ?? BY_STATUS[status] ?? errors.ServerError;
   const error = new kind(problem.detail ?? problem.title ?? `HTTP status ${status}`, details);
-  error.done = problem.changed ?? 0;
+  error.done = problem.changed ?? problem.written ?? 0;
   if (error instanceof errors.Compacted) error.revision = problem.revision;
   if (error instanceof errors.BadSearch) [error.part, error.position] = [problem.part, problem.position];
   if (error instanceof errors.IndexBehind)

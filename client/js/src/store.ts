@@ -3,6 +3,7 @@
 import * as browse from "./browse.js";
 import { type BulkOptions, type BulkSetOptions, type Entry, isSource, type Source, writeAll } from "./bulk.js";
 import { InvalidRequest, OtherCluster, ResultLost, ServerError } from "./errors.js";
+import { importFile, type ImportOptions, type ImportResult, type ImportSource } from "./imports.js";
 import * as keys from "./keys.js";
 import { Origins } from "./leases.js";
 import { type CallOptions, checkNames, EXPIRY, type Expiry } from "./options.js";
@@ -168,6 +169,14 @@ export class Store {
       throw new InvalidRequest("bulkDelete takes an array of keys; delete() takes one");
     const shown = (one: Key | { key: Key }) => keyInJson((one as { key?: Key } | undefined)?.key ?? (one as Key));
     return writeAll(list, options, shown, (some) => this.revisionOf(post("/v1/bulk", { delete: some }), options));
+  }
+
+  /**
+   * Has a node import a table, a workbook or JSON records, within the client's timeout. If that stops midway it throws
+   * `OutcomeUnknown`, with at least `done` records stored, and may be repeated.
+   */
+  importFile(file: ImportSource, options: ImportOptions = {}): Promise<ImportResult> {
+    return importFile(this.transport, file, options);
   }
 
   /** Runs `success` if all compares hold, otherwise `failure`, at one revision. Operations see those before them. */

@@ -66,7 +66,6 @@ const encoder = new TextEncoder();
  * @internal Its type exists only with the DOM library.
  */
 export const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-const strictDecoder = new TextDecoder("utf-8", { ignoreBOM: true, fatal: true });
 
 export function bytesOf(content: string | Uint8Array): Uint8Array {
   return typeof content === "string" ? encoder.encode(wellFormed(content)) : content;
@@ -75,10 +74,11 @@ export function bytesOf(content: string | Uint8Array): Uint8Array {
 /** A key as a string, for the compiler: `keyText(hit.key)`. Throws `InvalidRequest` unless it is UTF-8. */
 export function keyText(key: Key): string {
   const checked = checkedBound(key);
+  if (typeof checked === "string") return checked;
   try {
-    return typeof checked === "string" ? checked : strictDecoder.decode(checked);
+    return new TextDecoder("utf-8", { ignoreBOM: true, fatal: true }).decode(checked);
   } catch {
-    throw new InvalidRequest(`the key with the bytes ${Array.from(bytesOf(checked)).join()} is not text in UTF-8`);
+    throw new InvalidRequest(`the key with the bytes ${checked.join()} is not text in UTF-8`);
   }
 }
 

@@ -159,6 +159,20 @@ describe("keys", LIMIT, () => {
     await assert.rejects(db.bulkSet(rows, { batch: 2 }), (error) => error instanceof TooLarge && error.done === 2);
   });
 
+  it("imports a file, and finds it page by page", async () => {
+    const file = Buffer.from("stock_id,the_price\n1,007\n2,008\n3,009\n");
+    const options = { prefix: "file/", keyField: "stock_id", type: ["stock_id=text", "the_price=text"] };
+    const checked = await db.importFile(file, { ...options, dryRun: true });
+    assert.deepEqual([checked.written, checked.keyField, checked.columns.the_price], [0, "stock_id", "text"]);
+    assert.equal((await db.importFile(file, options)).written, 3);
+    const pages = await all(db.searchPages("*", { prefix: "file/", sort: "stock_id", limit: 2 }));
+    assert.deepEqual(
+      pages.map(({ hits }) => hits.map((hit) => hit.value.the_price)),
+      [["007", "008"], ["009"]],
+    );
+    await assert.rejects(db.importFile(file, { dryrun: true }), /dryrun/);
+  });
+
   it("runs every operation of a transaction", async () => {
     const { succeeded, results } = await db.txn({
       compare: [{ key: "t/a", target: "modRevision", op: ">", value: 0 }],

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Client, keyText } from "troupe";
-import { LIMIT } from "./support/cluster.mjs";
-import { json, scripted } from "./support/server.mjs";
+import { all, LIMIT } from "./support/cluster.mjs";
+import { json, problem, scripted } from "./support/server.mjs";
 
 const bodies = (server) => server.requests.map(({ body }) => JSON.parse(body));
 
@@ -33,5 +33,46 @@ describe("requests", LIMIT, () => {
   it("gives a key as text, unless that would be another key", () => {
     assert.deepEqual(["é", Buffer.from("\ufeffé")].map(keyText), ["é", "\ufeffé"]);
     assert.throws(() => keyText(Uint8Array.of(0xff)), { name: "InvalidRequest", message: /not text/ });
+  });
+
+  it("shows the status of a backup", async (t) => {
+    const backup = { target: "/b", restorable_time: "2024-06-01T12:00:00.250Z", restorable_revision: 7 };
+    const server = await scripted(t, json({}), json({ backup: { ...backup, full_backup_time: null, problem: null } }));
+    const db = new Client(server.address);
+    assert.equal(await db.backupStatus(), undefined);
+    assert.deepEqual(await db.backupStatus(), {
+      target: "/b",
+      restorableTime: new Date(backup.restorable_time),
+      restorableRevision: 7,
+      fullBackupTime: undefined,
+      problem: undefined,
+    });
+  });
+
+  it("names the format of an imported file, and says how far the import came", async (t) => {
+    const server = await scripted(t, json({ type: "urn:troupe:problem:import-incomplete", written: 3 }, 500));
+    const db = new Client(server.address);
+    const file = Object.assign(new Blob(["1\t2"]), { name: "a.b.tsv.gz" });
+    await assert.rejects(db.importFile(file, { columns: ["a", "b"] }), { name: "OutcomeUnknown", done: 3 });
+    await assert.rejects(db.importFile("a.csv"), { name: "InvalidRequest", message: /readFile/ });
+    await assert.rejects(db.importFile(file, { columns: ["a,b"] }), /comma/);
+    assert.deepEqual(
+      server.requests.map(({ url, body }) => [url, String(body)]),
+      [["/v1/import?extension=tsv&columns=a%2Cb", "1\t2"]],
+    );
+  });
+
+  it("asks one node for all pages of a search", async (t) => {
+    const found = { hits: [], total: 0 };
+    const first = await scripted(t, json({ ...found, cursor: "c" }), problem(503, "no-leader"), json(found));
+    const second = await scripted(t, json({}));
+    const db = new Client([first.address, second.address]);
+    const pages = db.searchPages("lamp", { limit: 2 });
+    await pages.next();
+    await db.cluster(); // turns the client to the second node
+    assert.equal((await all(pages)).length, 1);
+    assert.deepEqual([JSON.parse(first.requests[2].body).cursor, second.requests.length], ["c", 1]);
+    for (const wrong of [{ limit: 0 }, { paged: false }, { cursor: "c" }])
+      await assert.rejects(db.searchPages("lamp", wrong).next(), { name: "InvalidRequest" });
   });
 });

@@ -7,7 +7,9 @@ import pytest
 from troupe import Forbidden
 
 NAMES = pytest.mark.parametrize(
-    "name, stored", [("é", "%C3%A9"), ("é".encode(), "%C3%A9"), (bytearray(b"a"), "a"), (b"\xff", "%FF"), (7, "7")], ids=repr
+    "name, stored",
+    [("é", "%C3%A9"), ("é".encode(), "%C3%A9"), (bytearray(b"a"), "a"), (b"\xff", "%FF"), (7, "7")],
+    ids=repr,
 )
 REFUSED = ("answer", 403, {}, b"{}")
 
@@ -31,7 +33,8 @@ def test_the_keys_of_a_leader_and_a_rate_limit(server, client, name, stored):
     assert client.leader(name) is None
     with pytest.raises(Forbidden):
         client.rate_limit(name, 1, "1m")
-    assert [path for _, path, _ in server.requests] == [f"/v1/kv?prefix=election%2F{stored}%2F", f"/v1/kv/rate%2F{stored}"]
+    paths = [path for _, path, _ in server.requests]
+    assert paths == [f"/v1/kv?prefix=election%2F{stored}%2F", f"/v1/kv/rate%2F{stored}"]
 
 
 def test_a_token_and_fields_in_bytes(server, connect):

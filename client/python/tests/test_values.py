@@ -37,7 +37,7 @@ def test_the_json_form_is_the_same_by_each_route(server, client, value, stored):
 
 def test_a_patch_by_filter_has_the_json_forms(server, client, monkeypatch):
     bodies, post = [], protocol.post
-    monkeypatch.setattr(protocol, "post", lambda target, body, **more: bodies.append(body) or post(target, body, **more))
+    monkeypatch.setattr(protocol, "post", lambda to, body, **more: bodies.append(body) or post(to, body, **more))
     server.script.append(("answer", 200, {}, json.dumps(dataclasses.asdict(troupe.WhereResult())).encode()))
     client.patch_where("a=1", {"on": date(2024, 6, 1)}, prefix="p/")
     assert bodies[0]["patch"] == {"on": "2024-06-01"}

@@ -1,7 +1,8 @@
 """Client for troupe, a replicated key-value store."""
 
-from .access import Token
+from .access import Role, Token, TokenInfo, User
 from .async_client import AsyncDatabaseClient
+from .backups import BackupStatus
 from .changes import Event
 from .client import DatabaseClient
 from .collection import Collection, Rule
@@ -36,6 +37,7 @@ from .where import WhereResult
 
 __all__ = [
     "AsyncDatabaseClient",
+    "BackupStatus",
     "BadSearch",
     "Box",
     "Collection",
@@ -73,10 +75,12 @@ __all__ = [
     "Range",
     "RangeResult",
     "ResultLost",
+    "Role",
     "Rule",
     "SearchResult",
     "ServerError",
     "Token",
+    "TokenInfo",
     "TooLarge",
     "Touch",
     "TroupeError",
@@ -84,6 +88,7 @@ __all__ = [
     "TxnResult",
     "Unauthenticated",
     "Unavailable",
+    "User",
     "VectorItem",
     "Version",
     "WhereResult",

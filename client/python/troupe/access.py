@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import dataclasses
 from datetime import datetime
-from typing import Any, List, Optional, Sequence, Tuple
+from typing import Any, Dict, List, Optional, Sequence, Tuple
 from urllib.parse import quote
 
 from .ends import Duration, duration
 from .errors import InvalidRequest
 from .http1 import Answer
-from .protocol import field, json_in, post
+from .protocol import field, json_in, post, time_of
 from .retries import Request
-from .values import Key, key_in_json
+from .values import Key, key_from_json, key_in_json
 
 
 @dataclasses.dataclass(frozen=True)
@@ -22,6 +22,36 @@ class Token:
     secret: str = dataclasses.field(repr=False)  #: for ``token=`` of a client
     id: str  #: to revoke it
     expires: datetime
+
+
+@dataclasses.dataclass(frozen=True)
+class TokenInfo:
+    """A token without its secret."""
+
+    id: str  #: to revoke it
+    user: str
+    name: str
+    created: datetime
+    expires: datetime
+
+
+@dataclasses.dataclass(frozen=True)
+class User:
+    name: str
+    roles: List[str]
+    has_password: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class Role:
+    """Its members are the arguments of ``put_role``."""
+
+    name: str
+    read: List[Key]
+    write: List[Key]
+    cluster: List[str]
+    read_ranges: List[Tuple[Key, Key]]
+    write_ranges: List[Tuple[Key, Key]]
 
 
 def put_role(name: str, read: Sequence[Key], write: Sequence[Key], cluster: Sequence[str],
@@ -44,7 +74,25 @@ def remove(kind: str, name: str) -> Request:
 
 def token_in(answer: Answer) -> Token:
     shown = json_in(answer)
-    return Token(field(shown, "token"), field(shown, "id"), datetime.strptime(field(shown, "expires"), "%Y-%m-%dT%H:%M:%S%z"))
+    return Token(field(shown, "token"), field(shown, "id"), time_of(field(shown, "expires")))
+
+
+def token_info_of(shown: Dict[str, Any]) -> TokenInfo:
+    created, expires = (time_of(field(shown, name)) for name in ("created", "expires"))
+    return TokenInfo(field(shown, "id"), field(shown, "user"), field(shown, "name"), created, expires)
+
+
+def user_of(shown: Dict[str, Any]) -> User:
+    return User(field(shown, "name"), field(shown, "roles"), field(shown, "has_password"))
+
+
+def role_of(shown: Dict[str, Any]) -> Role:
+    read, write = ([key_from_json(one) for one in field(shown, name)] for name in ("read", "write"))
+    read_ranges, write_ranges = (
+        [(key_from_json(one["start"]), key_from_json(one["end"])) for one in shown.get(name, ())]
+        for name in ("read_ranges", "write_ranges")
+    )
+    return Role(field(shown, "name"), read, write, field(shown, "cluster"), read_ranges, write_ranges)
 
 
 def _change(method: str, target: str, **members: Any) -> Request:

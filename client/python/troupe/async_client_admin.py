@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Optional, Sequence, Tuple
+from typing import Any, Dict, List, Optional, Sequence, Tuple
 
-from . import access, protocol
-from .access import Token
+from . import access, backups, protocol
+from .access import Role, Token, TokenInfo, User
 from .async_client_base import AsyncClientBase
+from .backups import BackupStatus
 from .ends import Duration
 from .retries import Request
 from .values import Key
@@ -16,6 +17,11 @@ class AsyncAdminMethods(AsyncClientBase):
     async def cluster(self) -> Dict[str, Any]:
         """Returns the cluster status of one node: leader, members with their progress, and nodes that wait to join."""
         return protocol.json_in(await self._transport.call(Request("GET", "/v1/cluster")))
+
+    async def backup_status(self) -> Optional[BackupStatus]:
+        """How far the continuous backup reaches. None if the node knows of none."""
+        shown = (await self.cluster()).get("backup")
+        return None if shown is None else backups.status_of(shown)
 
     async def add_member(self, node: str, peer: Optional[str] = None) -> bool:
         """Adds a node that was started with --join, as a learner. Returns whether the membership changed.
@@ -57,6 +63,19 @@ class AsyncAdminMethods(AsyncClientBase):
     async def whoami(self) -> Dict[str, Any]:
         """The user of this client, with its roles and tokens."""
         return protocol.json_in(await self._transport.call(Request("GET", "/v1/whoami")))
+
+    async def users(self) -> List[User]:
+        """All users. Like ``roles`` and ``tokens`` it needs the permission "users"."""
+        return [access.user_of(one) for one in await self._listed("users")]
+
+    async def roles(self) -> List[Role]:
+        return [access.role_of(one) for one in await self._listed("roles")]
+
+    async def tokens(self) -> List[TokenInfo]:
+        return [access.token_info_of(one) for one in await self._listed("tokens")]
+
+    async def _listed(self, kind: str) -> Any:
+        return protocol.field(protocol.json_in(await self._transport.call(Request("GET", f"/v1/{kind}"))), kind)
 
     async def put_role(
         self, name: str, read: Sequence[Key] = (), write: Sequence[Key] = (), cluster: Sequence[str] = (), *,

@@ -235,6 +235,10 @@ class AsyncTransport:
         """Makes close() stop it."""
         self._repeaters = [one for one in self._repeaters if one.running] + [repeater]
 
+    async def run(self, work: Callable[[], Request]) -> Request:
+        """Makes a request that reads a file, without holding up the event loop."""
+        return await asyncio.to_thread(work)
+
     async def pause(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 

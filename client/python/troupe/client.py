@@ -5,7 +5,7 @@ from __future__ import annotations
 import ssl
 from typing import Any, Dict, Iterable, List, Mapping, Optional, Sequence, Tuple, Union
 
-from . import leasing, previous, protocol, transactions
+from . import imports, leasing, previous, protocol, transactions
 from .client_admin import AdminMethods
 from .client_leases import LeaseMethods
 from .client_listing import ListingMethods
@@ -20,6 +20,7 @@ from .settings import settings_of
 from .transactions import Compare, Incr, Operation, Txn, TxnResult
 from .values import Key, named_key
 from .vectors import Vectors
+from .write_warnings import log_warnings
 
 
 class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
@@ -208,6 +209,27 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         if isinstance(keys, (str, bytes)):
             raise InvalidRequest("keys must be a list, not one key; delete() deletes one")
         return self._write_all(protocol.BulkDelete(batch), keys)
+
+    def import_file(
+        self,
+        file: imports.File,
+        *,
+        prefix: Optional[Key] = None,
+        collection: Optional[str] = None,
+        dry_run: bool = False,
+        **options: Any,
+    ) -> Dict[str, Any]:
+        """Has a node import a table, a workbook or JSON records, given as a path or as bytes. Returns its report.
+
+        ``options`` are the other parameters of POST /v1/import, such as ``key_field="sku"`` or ``type=["zip=text"]``.
+        The import must end within the client's timeout. If it stops midway it raises OutcomeUnknown, with at least
+        ``done`` records stored, and may be repeated.
+        """
+        asked = {"prefix": prefix, "collection": collection, "dry_run": dry_run or None, **options}
+        request = self._transport.run(lambda: imports.request(file, asked, self._settings))
+        report = protocol.json_in(self._transport.call(request))
+        log_warnings(report)
+        return report
 
     def _write_all(self, bulk: protocol.Bulk, items: Any, lease: Any = None) -> int:
         try:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Iterable, List, Literal, Mapping, Optional, Sequence, Union
+from typing import Any, Iterator, Dict, Iterable, List, Literal, Mapping, Optional, Sequence, Union
 
 from . import collection, protocol, search, where
 from .client_base import ClientBase
 from .collection import Collection, Keep, Rule
 from .ends import Duration
-from .errors import TroupeError
-from .retries import Request
+from .errors import InvalidRequest, TroupeError
+from .retries import Memory, Request
 from .search import Facet, SearchResult
 from .search_options import Box, Near
 from .values import Key, decode, encode
@@ -90,8 +90,8 @@ class SearchMethods(ClientBase):
 
         ``timeout`` is the time that a node waits for its index to reach the requested revision; by default
         half the time that the client gives to one node, so that it can try the others, too. With ``paged`` the result
-        has a ``cursor`` for the next page. Only the node that created a cursor accepts it, so use a client with a
-        single node.
+        has a ``cursor`` for the next page. Only the node that created a cursor accepts it, so use ``search_pages``,
+        or a client with a single node.
 
         May also raise BadSearch, IndexBehind and CursorGone.
         """
@@ -112,6 +112,28 @@ class SearchMethods(ClientBase):
         request = protocol.post("/v1/search", body, write=False, waits=wait)
         answer = self._transport.call(request.noting_vectors())
         return search.result_of(protocol.json_in(answer))
+
+    def search_pages(
+        self, q: Optional[str] = None, *, limit: int = 10, timeout: Optional[Duration] = None, **options: Any
+    ) -> Iterator[SearchResult]:
+        """Iterates over the pages of a search, with up to ``limit`` hits each. Takes the arguments of ``search``.
+
+        They show the results of the first request, up to 10,000 hits. Raises CursorGone if the node that has them is
+        lost, or was not asked for a minute.
+        """
+        if limit == 0 or options.keys() & {"paged", "cursor"}:
+            raise InvalidRequest("search_pages needs a limit above 0, and sets paged and cursor itself")
+        wait = search.wait_of(timeout, self._settings)
+        body = search.body_of(wait, **{"syntax": "plain", **options}, q=q, limit=limit, paged=True)
+        # Only one node knows the cursor, and other calls may turn the client to another.
+        memory = Memory(preferred=self._transport.memory.preferred)
+        while True:
+            request = protocol.post("/v1/search", body, write=False, waits=wait).noting_vectors()
+            page = search.result_of(protocol.json_in(self._transport.call(request, memory)))
+            yield page
+            if page.cursor is None:
+                return
+            body["cursor"] = page.cursor
 
     def search_many(
         self,

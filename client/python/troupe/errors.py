@@ -14,7 +14,7 @@ class TroupeError(Exception):
     """Base of all errors of this package.
 
     ``status`` is the HTTP status and ``type`` the problem type (RFC 9457) when a node answered, otherwise None. ``done`` is the
-    number of items that a bulk write in batches or a change by filter had written before the error.
+    number of items that a bulk write in batches, an import or a change by filter had written before the error.
     """
 
     done = 0
@@ -137,6 +137,7 @@ _BY_PROBLEM = {
     "bad-search": BadSearch,
     "change-incomplete": OutcomeUnknown,
     "cursor-gone": CursorGone,
+    "import-incomplete": OutcomeUnknown,
     "index-behind": IndexBehind,
     "other-cluster": OtherCluster,
     "outcome-unknown": OutcomeUnknown,
@@ -173,7 +174,7 @@ def error_from_answer(answer: Answer) -> TroupeError:
 
 def _add_members(error: TroupeError, problem: Dict[str, Any]) -> None:
     """Copies the additional members of some problems."""
-    error.done = problem.get("changed", 0)
+    error.done = problem.get("changed", problem.get("written", 0))
     if isinstance(error, Compacted):
         error.revision = problem.get("revision")
     if isinstance(error, BadSearch):

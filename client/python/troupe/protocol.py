@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 from urllib.parse import quote, urlencode
 
@@ -364,6 +365,10 @@ def field(parsed: Dict[str, Any], name: str) -> Any:
     if name not in parsed:
         raise ServerError(f"a node sent a response without '{name}'")
     return parsed[name]
+
+
+def time_of(shown: str) -> datetime:
+    return datetime.fromisoformat(shown.replace("Z", "+00:00"))  # Python reads the Z only from 3.11 on
 
 
 def _encoded(body: Any) -> bytes:

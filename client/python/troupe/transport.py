@@ -7,7 +7,7 @@ import socket
 import ssl
 import threading
 import time
-from typing import List, Optional, Tuple
+from typing import Callable, List, Optional, Tuple
 
 from .background import Repeater
 from .dialing import dial
@@ -221,6 +221,9 @@ class Transport:
     def until_closed(self, repeater: Repeater) -> None:
         """Makes close() stop it."""
         self._repeaters = [one for one in self._repeaters if one.running] + [repeater]
+
+    def run(self, work: Callable[[], Request]) -> Request:
+        return work()
 
     def pause(self, seconds: float) -> None:
         time.sleep(seconds)

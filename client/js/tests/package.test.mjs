@@ -54,6 +54,11 @@ describe("the package, in an empty project", LIMIT, () => {
     assert.ok(python.includes(`version = "${version.replace("-dev", ".dev0")}"`));
   });
 
+  it("has the licence", () => {
+    const licence = readFileSync(join(project, "node_modules/troupe/dist/LICENSE"), "utf8");
+    assert.equal(licence, readFileSync(join(CHECKOUT, "LICENSE"), "utf8"));
+  });
+
   it("runs the first example of the README", async () => {
     const [, example] = /```js\n(.*?)```/s.exec(readFileSync(join(project, "node_modules/troupe/README.md"), "utf8"));
     writeFileSync(
@@ -69,7 +74,7 @@ describe("the package, in an empty project", LIMIT, () => {
   });
 
   it("has types", async () => {
-    const program = `import { Client } from "troupe";
+    const program = `import { Client, keyText } from "troupe";
       import { createSearchClient } from "troupe/instantsearch";
       export async function main(db = new Client()): Promise<string | undefined> {
         await using lock = await db.lock("a");
@@ -79,6 +84,7 @@ describe("the package, in an empty project", LIMIT, () => {
         if (item) await db.bulkSet([[item.key, item.value, item.vector]]);
         if (item) await db.txn({ success: [{ put: { key: "b", value: item.value, vector: item.vector } }] });
         const used: number | undefined = (await db.cluster()).members[0]?.usage?.memory?.dataBytes;
+        const texts: string[] = (await db.search("a")).hits.map((hit) => keyText(hit.key));
         // @ts-expect-error: no key
         await db.get(1);
         return (await db.get<{ name: string }>("a"))?.name;

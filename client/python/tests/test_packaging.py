@@ -23,3 +23,5 @@ def test_a_wheel(tmp_path):
     (wheel,) = tmp_path.iterdir()
     packed = {name for name in zipfile.ZipFile(wheel).namelist() if name.startswith("troupe/")}
     assert packed == {name for name in before if name.startswith("troupe/")}
+    (licence,) = (name for name in zipfile.ZipFile(wheel).namelist() if name.endswith("/LICENSE"))
+    assert zipfile.ZipFile(wheel).read(licence) == (FOLDER.parents[1] / "LICENSE").read_bytes()

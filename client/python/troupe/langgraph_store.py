@@ -1,0 +1,213 @@
+"""LangGraph's long-term memory. The key of an item is COLLECTION/LABEL/.../LABEL/KEY.
+
+Its value has the item's "value", the "text" that the node searches, its "ttl", and two times in microseconds.
+"""
+
+# The linters run without LangGraph.
+# mypy: disable-error-code="import", allow-subclassing-any
+
+from __future__ import annotations
+
+import asyncio
+import itertools
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime, timedelta, timezone
+from typing import Any
+
+from langgraph.store.base import (
+    BaseStore,
+    GetOp,
+    IndexConfig,
+    Item,
+    ListNamespacesOp,
+    MatchCondition,
+    Op,
+    PutOp,
+    Result,
+    SearchItem,
+    SearchOp,
+    TTLConfig,
+    ensure_embeddings,
+    get_text_at_path,
+)
+
+from . import protocol
+from .client import DatabaseClient
+from .ends import duration
+from .errors import InvalidRequest
+from .langchain_filters import filter_of
+from .langchain_index import Index
+from .langgraph_keys import parts_of, path_of
+from .search import Hit
+from .transactions import Compare, Delete, Put, Touch, Txn
+from .values import decode, encode
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+
+
+class TroupeStore(BaseStore):
+    """Keeps items in a collection, which its first use creates. The async methods run in threads.
+
+    A query searches by meaning if there is an ``index``: with its "embed" and "dims", or else with the node's model.
+    Without an ``index`` it searches by words. TTLs are in minutes, as everywhere in LangGraph.
+    """
+
+    supports_ttl = True
+
+    def __init__(
+        self,
+        db: DatabaseClient,
+        collection: str = "memories",
+        *,
+        index: IndexConfig | None = None,
+        ttl: TTLConfig | None = None,
+    ):
+        config: Mapping[str, Any] = index or {}
+        _check_members("index", config, "embed", "dims", "fields")
+        _check_members("ttl", ttl or {}, "default_ttl", "refresh_on_read")
+        if ("embed" in config) != ("dims" in config):
+            raise InvalidRequest('index needs both "embed" and "dims", or neither for the model of the node')
+        self.index_config = index
+        self.ttl_config = ttl
+        self.embeddings = ensure_embeddings(config["embed"]) if "embed" in config else None
+        self._index = Index(db, collection, embed=index is not None and self.embeddings is None)
+        self._db = db
+        self._dimension = config.get("dims")
+        self._fields = config.get("fields") or ["$"]
+
+    def batch(self, ops: Iterable[Op]) -> list[Result]:
+        ops = list(ops)
+        if self.embeddings is None:
+            return self._run(ops, {}, {})
+        texts, queries = self._to_embed(ops)
+        vectors = self.embeddings.embed_documents(texts) if texts else []
+        asked = {query: self.embeddings.embed_query(query) for query in queries}
+        return self._run(ops, dict(zip(texts, vectors, strict=True)), asked)
+
+    async def abatch(self, ops: Iterable[Op]) -> list[Result]:
+        ops = list(ops)
+        if self.embeddings is None:
+            return await asyncio.to_thread(self.batch, ops)
+        texts, queries = self._to_embed(ops)
+        vectors = await self.embeddings.aembed_documents(texts) if texts else []
+        asked = {query: await self.embeddings.aembed_query(query) for query in queries}
+        return await asyncio.to_thread(self._run, ops, dict(zip(texts, vectors, strict=True)), asked)
+
+    def _to_embed(self, ops: list[Op]) -> tuple[list[str], set[str]]:
+        texts = dict.fromkeys(text for op in ops if isinstance(op, PutOp) for text in self._texts(op))
+        return list(texts), {op.query for op in ops if isinstance(op, SearchOp) and op.query}
+
+    def _run(self, ops: list[Op], vectors: Mapping[str, Any], queries: Mapping[str, Any]) -> list[Result]:
+        """As in LangGraph's own stores, reads do not see the writes of their batch, and a key's last write counts."""
+        self._index.prepare(self._dimension)
+        results: list[Result] = []
+        puts = {}
+        for op in ops:
+            if isinstance(op, GetOp):
+                results.append(self._get(op))
+            elif isinstance(op, SearchOp):
+                results.append(self._search(op, queries.get(op.query or "")))
+            elif isinstance(op, ListNamespacesOp):
+                results.append(self._namespaces(op))
+            elif isinstance(op, PutOp):
+                puts[self._key(op.namespace, op.key)] = op
+                results.append(None)
+            else:
+                raise InvalidRequest(f"{op!r} is no operation of a store")
+        # All are checked before the first is applied.
+        for write in [self._write(key, op, vectors) for key, op in puts.items()]:
+            self._db.txn(success=[write], embed=self._index.embed)
+        return results
+
+    def _write(self, key: str, op: PutOp, vectors: Mapping[str, Any]) -> Put | Delete:
+        if op.value is None:
+            return Delete(key)
+        if op.ttl is not None and not (isinstance(op.ttl, (int, float)) and op.ttl > 0):
+            raise InvalidRequest(f"the ttl of an item is a positive number of minutes, not {op.ttl!r}")
+        ttl = None if op.ttl is None else duration(op.ttl * 60)
+        now = time.time_ns() // 1000
+        created = self._db.get(key, {}).get("created_at", now)
+        value = {"value": op.value, "ttl": ttl, "created_at": created, "updated_at": now}
+        encode(value)
+        if self.embeddings is None:
+            return Put(key, {**value, "text": self._texts(op)}, ttl=ttl)
+        return Put(key, value, [vectors[text] for text in self._texts(op)] or None, ttl=ttl)
+
+    def _texts(self, op: PutOp) -> list[str]:
+        if op.value is None or op.index is False:
+            return []
+        fields = self._fields if op.index is None else op.index
+        if not isinstance(fields, (list, tuple)):
+            raise InvalidRequest(f"the fields to index must be a list, not {fields!r}")
+        value = decode(*encode([op.value]))[0]  # as it will be stored
+        if self.embeddings is None and list(fields) == ["$"]:
+            return [_plain(value)]
+        return list(dict.fromkeys(text for field in fields for text in get_text_at_path(value, field) if text))
+
+    def _get(self, op: GetOp) -> Item | None:
+        key = self._key(op.namespace, op.key)
+        found = self._db.get_item(key)
+        if found and op.refresh_ttl:
+            self._refresh([found])
+        return Item(**self._members(key, found.value)) if found else None
+
+    def _search(self, op: SearchOp, vector: Any) -> list[SearchItem]:
+        hits = self._index.search(
+            op.query if op.query and vector is None else None,
+            "semantic" if op.query and self.index_config is not None else "text",
+            op.limit,
+            op.offset,
+            vector=vector,
+            prefix=self._key(op.namespace_prefix, ""),
+            filter=filter_of(op.filter, "value") if op.filter else None,
+            sort=None if op.query else "updated_at:desc",
+        )
+        if op.refresh_ttl:
+            self._refresh(hits)
+        return [SearchItem(**self._members(hit.key, hit.value), score=hit.score if op.query else None) for hit in hits]
+
+    def _refresh(self, found: Sequence[Hit | protocol.Item]) -> None:
+        # An item that was written meanwhile has a TTL of its own.
+        touches = [
+            Txn([Compare(one.key, "mod_revision", "==", one.mod_revision)], [Touch(one.key, one.value["ttl"])])
+            for one in found if one.value.get("ttl")
+        ]
+        if touches:
+            self._db.txn(success=touches)
+
+    def _namespaces(self, op: ListNamespacesOp) -> list[tuple[str, ...]]:
+        conditions = op.match_conditions or ()
+        begin = next((one.path for one in conditions if one.match_type == "prefix"), ())
+        prefix = self._key(tuple(itertools.takewhile(lambda label: label != "*", begin)), "")
+        found = {tuple(parts_of(key, self._index.prefix)[:-1]) for key in self._db.scan(prefix, keys_only=True)}
+        matching = {one[:op.max_depth] for one in found if all(_matches(one, condition) for condition in conditions)}
+        return sorted(matching)[op.offset:op.offset + op.limit]
+
+    def _key(self, namespace: Sequence[str], key: str) -> str:
+        if isinstance(namespace, str):
+            raise InvalidRequest(f"a namespace is a tuple of labels, such as ({namespace!r},)")
+        return self._index.prefix + path_of(*namespace, key)
+
+    def _members(self, key: str, stored: Any) -> dict[str, Any]:
+        *namespace, name = parts_of(key, self._index.prefix)
+        times = {one: _EPOCH + timedelta(microseconds=stored[one]) for one in ("created_at", "updated_at")}
+        return {"namespace": tuple(namespace), "key": name, "value": stored["value"], **times}
+
+
+def _check_members(name: str, given: Mapping[str, Any], *known: str) -> None:
+    if not isinstance(given, Mapping) or not set(given) <= set(known):
+        raise InvalidRequest(f"{name} is a dict that may have only {', '.join(known)}; it is {given!r}")
+
+
+def _plain(value: Any) -> str:
+    """A value as text. In JSON, the escape of a line break would become a part of the next word."""
+    if isinstance(value, dict):
+        return "\n".join(f"{name}: {_plain(member)}" for name, member in value.items())
+    return ", ".join(map(_plain, value)) if isinstance(value, list) else str(value)
+
+
+def _matches(namespace: tuple[str, ...], condition: MatchCondition) -> bool:
+    size = len(condition.path)
+    labels = {"prefix": namespace[:size], "suffix": namespace[len(namespace) - size:]}[condition.match_type]
+    return len(namespace) >= size and all(wanted in ("*", label) for wanted, label in zip(condition.path, labels))

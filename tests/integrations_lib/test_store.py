@@ -1,0 +1,114 @@
+"""LangGraph's store. test_vector_store.py tests the operators of filters."""
+
+import asyncio
+from typing import Any
+
+import pytest
+from langgraph.store.base import GetOp, PutOp
+from samples import AWKWARD, Letters
+from support.deadline import wait_until
+
+from troupe import DatabaseClient, InvalidRequest
+from troupe.langgraph import TroupeStore
+
+A = ("a",)
+
+
+@pytest.fixture
+def store(db: DatabaseClient, name: str) -> TroupeStore:
+    return TroupeStore(db, name)
+
+
+def keys(items: list[Any]) -> list[str]:
+    return [item.key for item in items]
+
+
+def test_items(store: TroupeStore) -> None:
+    for key in "123":
+        store.put(A, key, {"n": int(key), "none": None})
+    first = store.get(A, "1")
+    store.put(A, "1", {"n": 4})
+    second = store.get(A, "1")
+    assert (first.value, second.value) == ({"n": 1, "none": None}, {"n": 4})
+    assert first.updated_at == second.created_at < second.updated_at
+    assert keys(store.search(A)) == ["1", "3", "2"]
+    assert keys(store.search((), filter={"n": {"$gt": 2}}, offset=1)) == ["3"]
+    store.delete(A, "1")
+    assert store.get(A, "1") is None
+
+
+def test_text_stays_text(store: TroupeStore) -> None:
+    for text in AWKWARD:
+        store.put(("a", text), text, {"v": text})
+    for text in AWKWARD:
+        assert [(one.namespace, one.key) for one in store.search(("a", text))] == [(("a", text), text)]
+        assert keys(store.search(A, filter={"v": text})) == [text]
+    assert store.list_namespaces() == sorted(("a", text) for text in AWKWARD)
+
+
+def test_namespaces(store: TroupeStore) -> None:
+    for path in ("a", "a/b", "a/b/c", "a/bc", "d/b/c"):
+        store.put(tuple(path.split("/")), "b", {})
+    assert {one.namespace for one in store.search(("a", "b"))} == {("a", "b"), ("a", "b", "c")}
+    assert store.list_namespaces(prefix=("a", "b")) == [("a", "b"), ("a", "b", "c")]
+    assert store.list_namespaces(prefix=("*", "b"), suffix=("c",), max_depth=2) == [("a", "b"), ("d", "b")]
+    assert store.list_namespaces(offset=1, limit=1) == [("a", "b")]
+
+
+@pytest.mark.parametrize("index, query", [
+    (None, "peanut"), ({}, "Which food is dangerous?"), ({"fields": ["fact"]}, "Which food is dangerous?"),
+])
+def test_the_node_searches(db: DatabaseClient, name: str, index: Any, query: str) -> None:
+    store = TroupeStore(db, name, index=index)
+    store.put(A, "nuts", {"fact": "Allergic to\npeanuts"})
+    store.put(A, "dog", {"fact": "Has a dog"})
+    store.put(A, "hidden", {"fact": query}, index=False)
+    store.put(A, "other field", {"fact": query, "note": "Lives in Oslo"}, index=["note"])
+    store.put(("ab",), "other namespace", {"fact": query})
+    found = store.search(A, query=query)
+    assert found[0].key == "nuts" and found[0].score > 0 and "hidden" not in keys(found)
+    assert len(store.search(A)) == 4
+
+
+def test_own_embeddings_and_async(db: DatabaseClient, name: str) -> None:
+    async def embed(texts: list[str]) -> list[list[float]]:
+        return Letters().embed_documents(texts)
+
+    async def use() -> None:
+        store = TroupeStore(db, name, index={"embed": embed, "dims": 3, "fields": ["parts[*]"]}, ttl={"default_ttl": 9})
+        await store.abatch([PutOp(A, "1", {"parts": ["x", "z"]}), PutOp(A, "3", {})])
+        await store.aput(A, "2", {"parts": ["yz"]})
+        for _ in range(2):  # a search renews the TTL, which must keep the vectors
+            found = [(one.key, round(one.score, 2)) for one in await store.asearch(A, query="z")]
+            assert found == [("1", 1), ("2", 0.71)]
+
+    asyncio.run(use())
+
+
+def test_reads_renew_the_ttl(db: DatabaseClient, name: str) -> None:
+    store = TroupeStore(db, name, ttl={"default_ttl": 0.1})
+    store.put(A, "lasting", {}, ttl=None)
+    for key in ("got", "found", "idle"):
+        store.put(A, key, {"name": key})
+
+    def expired() -> bool:
+        assert store.get(A, "got") and store.search(A, filter={"name": "found"})
+        return store.get(A, "idle", refresh_ttl=False) is None
+
+    wait_until(expired, 60, "the idle item expires")
+    assert keys(store.search(A)) == ["found", "got", "lasting"]
+
+
+def test_a_batch(store: TroupeStore) -> None:
+    assert store.batch([PutOp(A, "1", {"n": 1}), GetOp(A, "1"), PutOp(A, "1", {"n": 2})]) == [None] * 3
+    for bad, cause in [(PutOp(A, "2", {"n": object()}), "object"), (PutOp(A, "2", {}, ttl="5m"), "minutes"),
+                       (PutOp(A, "2", {}, index="n"), "list"), (PutOp("users", "2", {}), "tuple")]:
+        with pytest.raises(InvalidRequest, match=cause):
+            store.batch([PutOp(A, "1", None), bad])
+    assert store.get(A, "1").value == {"n": 2}
+
+
+@pytest.mark.parametrize("options", [{"index": {"dims": 3}}, {"index": {"field": []}}, {"ttl": {"ttl": 1}}, {"ttl": 5}])
+def test_bad_options(db: DatabaseClient, options: dict[str, Any]) -> None:
+    with pytest.raises(InvalidRequest, match=next(iter(options))):
+        TroupeStore(db, **options)

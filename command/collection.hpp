@@ -8,6 +8,7 @@
 #include "command/search.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -76,10 +77,23 @@ std::string tie_break_text(const sort_key& key);
 /// Asks a node for the collections of which the caller may read a key; for all, if it may change them.
 /// Linearizable; answered by a collection_listing.
 struct collections_request {
-  std::string name = {}; ///< only this one; empty: all
+  std::string name = {};      ///< only this one; empty: all
+  bool filter_fields = false; ///< for the node's own routes. Never encoded, nor is what it asks for
 
   friend bool operator==(const collections_request&, const collections_request&) = default;
 };
+
+/// The types that values have in a field. `text` is a string that is too long to be compared.
+struct field_types {
+  bool number = false;
+  bool boolean = false;
+  bool string = false;
+  bool text = false;
+
+  friend bool operator==(const field_types&, const field_types&) = default;
+};
+using typed_fields = std::map<std::string, field_types>;
+inline constexpr std::size_t listed_fields_max = 100;
 
 /// A collection in the index of one node. The numbers tell nothing of keys that the caller may not read.
 struct collection_status {
@@ -93,6 +107,7 @@ struct collection_status {
   std::uint64_t memory_bytes = 0;
   std::vector<std::string> warnings = {}; ///< of settings that do not work as they were meant to
   model_id model = {}; ///< what an embedding by its named model has to name. Part of feature level 22
+  std::optional<typed_fields> filter_fields = {};
 
   /// From 0 to 1; 1 only if ready.
   double progress() const;
@@ -101,6 +116,8 @@ struct collection_status {
 
 struct collection_listing {
   std::vector<collection_status> collections; ///< by name
+  /// With filter_fields: those and the counts of the keys that are in no collection.
+  std::optional<collection_status> other_keys = {};
 
   friend bool operator==(const collection_listing&, const collection_listing&) = default;
 };

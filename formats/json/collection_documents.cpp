@@ -7,10 +7,11 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array<std::string_view, 23> collection_members{
-    "prefix", "index",    "fields",       "embed",    "language",  "synonyms", "tie_break",     "geo",
-    "html",   "infix",    "boost",        "rules",    "collation", "name",     "documents",     "vectors",
-    "ready",  "progress", "memory_bytes", "warnings", "html_text", "model",    "client_vectors"};
+constexpr std::array<std::string_view, 24> collection_members{
+    "prefix",       "index",    "fields",    "embed",   "language",       "synonyms",
+    "tie_break",    "geo",      "html",      "infix",   "boost",          "rules",
+    "collation",    "name",     "documents", "vectors", "ready",          "progress",
+    "memory_bytes", "warnings", "html_text", "model",   "client_vectors", "filter_fields"};
 
 constexpr std::pair<std::string_view, std::vector<std::string> collection_settings::*> list_settings[]{
     {"fields", &collection_settings::fields}, {"synonyms", &collection_settings::synonyms},
@@ -105,6 +106,20 @@ result<void> read_collection_setting(json_node& node, const std::string& name, c
   return {};
 }
 
+void add_contents(json_writer& out, const collection_status& status) {
+  out.add("documents", status.documents).add("vectors", status.vectors);
+  if (!status.filter_fields) return;
+  out.member("filter_fields").object([&] {
+    for (const auto& field : *status.filter_fields)
+      out.member(field.first).array([&] {
+        if (field.second.number) out.add("number");
+        if (field.second.boolean) out.add("boolean");
+        if (field.second.string) out.add("string");
+        if (field.second.text) out.add("text");
+      });
+  });
+}
+
 void add_collection(json_writer& out, const collection_status& status) {
   const auto& s = status.settings;
   out.add("name", or_null(status.name)).add("prefix", json_bytes{s.prefix});
@@ -130,7 +145,7 @@ void add_collection(json_writer& out, const collection_status& status) {
     });
   else
     out.add("client_vectors", nullptr);
-  out.add("documents", status.documents).add("vectors", status.vectors);
+  add_contents(out, status);
   out.add("ready", status.ready).add("progress", status.progress());
   out.add("memory_bytes", status.memory_bytes).add("warnings", status.warnings);
 }
@@ -164,6 +179,7 @@ std::string collection_document(const collection_status& status) {
 std::string collections_document(const collection_listing& listing) {
   return json_object([&](json_writer& out) {
     out.objects("collections", listing.collections, [&](auto& one) { add_collection(out, one); });
+    if (listing.other_keys) out.member("other_keys").object([&] { add_contents(out, *listing.other_keys); });
   });
 }
 

@@ -69,16 +69,24 @@ parsed<http_call> delete_collection(route_request& request) {
   return change_call(request, {*name, std::nullopt});
 }
 
+/// `name`: empty for all.
+parsed<http_call> listing_call(const route_request& request, const std::string& name) {
+  if (auto valid = check_parameters(request.target, {"filter_fields"}); !valid)
+    return std::move(valid).response();
+  auto fields = read_flag(request.target, "filter_fields");
+  if (!fields) return std::move(fields).response();
+  return http_call{collections_request{name, *fields}, request.options.timeout_ms,
+                   collections_answer{!name.empty()}};
+}
+
 parsed<http_call> get_collection(route_request& request) {
   auto name = collection_name_in(request);
   if (!name) return std::move(name).response();
-  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
-  return http_call{collections_request{*name}, request.options.timeout_ms, collections_answer{true}};
+  return listing_call(request, *name);
 }
 
 parsed<http_call> get_collections(route_request& request) {
-  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
-  return http_call{collections_request{}, request.options.timeout_ms, collections_answer{}};
+  return listing_call(request, {});
 }
 
 constexpr route collection_route_rows[]{

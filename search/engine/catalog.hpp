@@ -195,7 +195,9 @@ private:
   std::vector<search_source> sources_of(const key_ranges& keys, const search_request& request,
                                         const key_ranges* readable) const;
   static search_result unknown_collection(const search_request& request);
-  collection_status status_of(const collection& wanted, const key_ranges& readable) const;
+  collection_status status_of(const collection& wanted, const key_ranges& readable, bool fields) const;
+  /// Adds the counts, and the fields if `into` has a list of them.
+  static void add_contents(const selected& one, collection_status& into);
 
   // catalog_vectors.cpp
   /// The document in the engine of owner_of(). Errors as vector_like().

@@ -4,6 +4,7 @@
 #include "command/limits.hpp"
 #include "command/query.hpp"
 #include "search/engine/catalog.hpp"
+#include "search/engine/search_context.hpp"
 #include "search/engine/warnings.hpp"
 #include "search/engine/workspace.hpp"
 
@@ -280,17 +281,28 @@ bool catalog::lacks_values_for(const search_request& request, const key_ranges& 
          });
 }
 
-collection_status catalog::status_of(const collection& wanted, const key_ranges& readable) const {
+void catalog::add_contents(const selected& one, collection_status& into) {
+  const bool whole = covers_prefix(one.keys, one.in->of ? one.in->of->settings.prefix : "");
+  const auto size = whole ? one.in->index->size() : one.in->index->size_of(one.keys);
+  into.documents += size.documents;
+  into.vectors += size.vector_documents;
+  if (!into.filter_fields || !one.in->index->indexes().text) return;
+  workspace space;
+  const search_request nothing;
+  const auto& indexes = one.in->index->indexes();
+  const search_context context{indexes, nothing, whole ? nullptr : &one.keys, space};
+  into.filter_fields->merge(context.known().list(listed_fields_max - into.filter_fields->size()));
+}
+
+collection_status catalog::status_of(const collection& wanted, const key_ranges& readable,
+                                     bool fields) const {
   const auto& prefix = wanted.settings.prefix;
   collection_status out{wanted.name, wanted.settings};
   out.ready = is_built(wanted);
   if (wanted.settings.model) out.model = model_id{wanted.embedded_since.value};
-  for (const auto& one : select(readable.with_prefix(prefix))) {
-    const bool whole = one.in->of && covers_prefix(one.keys, one.in->of->settings.prefix);
-    const auto size = whole ? one.in->index->size() : one.in->index->size_of(one.keys);
-    out.documents += size.documents;
-    out.vectors += size.vector_documents;
-  }
+  if (fields) out.filter_fields.emplace();
+  for (const auto& one : select(readable.with_prefix(prefix)))
+    add_contents(one, out);
   const bool is_filled = rebuild_ && rebuild_->built && rebuild_->at.prefix == prefix;
   const auto* newest = is_filled ? &*rebuild_->built : out.ready ? &parts_.at(prefix) : nullptr;
   if (!newest || !newest->index) return out;
@@ -316,12 +328,16 @@ collection_listing catalog::list(const collections_request& asked, const key_ran
     if ((!asked.name.empty() && asked.name != row->name) ||
         (!sees_all && readable.with_prefix(row->settings.prefix).empty()))
       continue;
-    auto& status = out.collections.emplace_back(status_of(*row, readable));
+    auto& status = out.collections.emplace_back(status_of(*row, readable, asked.filter_fields));
     // Somebody who writes these settings back has to know.
     if (keep_readable_keys(status.settings.rules, readable) && sees_all)
       status.warnings.emplace_back("rules: the keys that you may not read are not shown");
   }
   std::ranges::sort(out.collections, {}, &collection_status::name);
+  if (asked.filter_fields && asked.name.empty()) {
+    out.other_keys.emplace().filter_fields.emplace();
+    add_contents({&rest_, without_hidden(rest_, readable)}, *out.other_keys);
+  }
   return out;
 }
 

@@ -5,6 +5,8 @@
 #include "search/documents/points.hpp"
 #include "search/words/edit_distance.hpp"
 
+#include <set>
+
 namespace troupe::search {
 
 namespace {
@@ -31,25 +33,39 @@ bool known_fields::contains_path(const std::string& name) const {
   return found;
 }
 
-bool known_fields::has_long_strings(std::string_view name) const {
+field_types known_fields::types_of(std::string_view name) const {
   const auto column = index_.columns().find(index_.fields().find(name));
-  return column != nullptr && column->long_strings.slots.any_of([&](slot_t stored) {
-    const auto s = index_.slots().from_stored(stored);
-    return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
-  });
+  if (!column) return {};
+  const auto has = [&](const auto& facts) {
+    return facts.slots.any_of([&](slot_t stored) {
+      const auto s = index_.slots().from_stored(stored);
+      return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
+    });
+  };
+  return {has(column->numbers) || has(column->large_numbers), has(column->booleans), has(column->keywords),
+          has(column->long_strings)};
+}
+
+bool known_fields::has_long_strings(std::string_view name) const {
+  return types_of(name).text;
 }
 
 std::string known_fields::problem_of_boosted(const std::string& name) const {
-  if (!contains(name)) return {};
-  const auto column = index_.columns().find(index_.fields().find(name));
-  const auto is_visible_slot = [&](slot_t stored) {
-    const auto s = index_.slots().from_stored(stored);
-    return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
-  };
-  if (column &&
-      (column->numbers.slots.any_of(is_visible_slot) || column->large_numbers.slots.any_of(is_visible_slot)))
-    return {};
+  if (!contains(name) || types_of(name).number) return {};
   return "no value has a number in " + quoted_key(name) + "; write a condition, such as in_stock=true^2";
+}
+
+typed_fields known_fields::list(std::size_t most) const {
+  std::set<std::pair<std::ptrdiff_t, std::string_view>> first;
+  index_.fields().each([&](std::string_view name, field_number f) {
+    if (name.empty() || name.front() == points_mark || !is_visible(f)) return;
+    first.emplace(std::ranges::count(name, '.'), name);
+    if (first.size() > most) first.erase(std::prev(first.end()));
+  });
+  typed_fields out;
+  for (const auto& one : first)
+    out.emplace(one.second, types_of(one.second));
+  return out;
 }
 
 std::string known_fields::nearest(std::string_view name) const {

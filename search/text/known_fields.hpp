@@ -2,6 +2,7 @@
 
 // Which fields the documents of a view have. The answers do not depend on other documents.
 
+#include "command/collection.hpp"
 #include "search/text/index_view.hpp"
 
 #include <string>
@@ -25,9 +26,12 @@ public:
   /// The field that was most likely meant by a name that no document has: the same in other letter case, one
   /// or two edits away, or nested. Empty: none. Takes time for each field of the index.
   std::string nearest(std::string_view name) const;
+  /// The least nested fields, and among those the first by name. Takes time for each field of the index.
+  typed_fields list(std::size_t most) const;
 
 private:
   bool is_visible(field_number f) const;
+  field_types types_of(std::string_view name) const;
 
   const inverted_index& index_;
   const slot_set* visible_;

@@ -108,11 +108,28 @@ TEST(catalog, a_caller_learns_nothing_of_other_keys) {
       asked.facets = {{"a"}, {"b"}};
       results.push_back(s.index.search(asked, &readable, kept_space()));
     }
-    return std::pair{results, s.index.list({}, readable, false)};
+    return std::pair{results, s.index.list({.filter_fields = true}, readable, false)};
   };
   EXPECT_EQ(seen(0), seen(5));
   EXPECT_EQ(seen(5).first.at(0).total, 2u);
   EXPECT_EQ(seen(5).second.collections.at(0).documents, 1u);
+}
+
+TEST(catalog, lists_the_least_nested_fields_with_the_types_of_live_values) {
+  store s;
+  s.change("c", {{"c/"}});
+  s.put("c/1", R"({"n":1,"o":{"b":true},"s":[")" + std::string(300, 'x') + R"(","short"]})");
+  s.put("c/2", R"({"n":"gone","gone":1})");
+  s.erase("c/2");
+  for (std::size_t i = 0; i < listed_fields_max; ++i)
+    s.put("k" + std::to_string(i), R"({"a":{"b":1},"f)" + std::to_string(i) + R"(":1})");
+  const auto listed = s.index.list({.filter_fields = true}, all_keys, true);
+  EXPECT_EQ(listed.collections.at(0).filter_fields,
+            (typed_fields{
+                {"n", {.number = true}}, {"o.b", {.boolean = true}}, {"s", {.string = true, .text = true}}}));
+  const auto others = listed.other_keys.value_or(collection_status{}).filter_fields.value_or(typed_fields{});
+  EXPECT_EQ(others.size(), listed_fields_max);
+  EXPECT_FALSE(others.contains("a.b"));
 }
 
 /// A graph so poor that its answers differ from exact ones, and show every vector that was ever in it.

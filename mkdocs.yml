@@ -50,6 +50,7 @@ nav:
       - guides/search.md
       - guides/semantic-search.md
       - guides/retrieval.md
+      - guides/agents.md
       - guides/collections.md
       - guides/tuning-search.md
       - guides/import.md

@@ -206,6 +206,14 @@ struct read_replica_settings {
   friend bool operator==(const read_replica_settings&, const read_replica_settings&) = default;
 };
 
+/// [mcp]: POST /mcp on the HTTP port.
+struct mcp_settings {
+  bool enabled = true;
+  bool allow_writes = false;
+
+  friend bool operator==(const mcp_settings&, const mcp_settings&) = default;
+};
+
 /// The settings that a cluster file can have for all nodes.
 struct settings {
   raft_settings raft;
@@ -221,6 +229,7 @@ struct settings {
   backup_settings backup = {};
   read_replica_settings read_replicas = {};
   std::map<std::string, embedding_settings> embedding_models = {}; ///< [embedding.models.ALIAS]
+  mcp_settings mcp = {};
 
   /// `embedding`, with the empty alias, and `embedding_models`.
   std::map<std::string, embedding_settings> all_models() const;

@@ -304,6 +304,10 @@ constexpr std::array table{
         "txn_operations", 1, troupe::limits::operations_max,
         "The most comparisons or operations in one list of a transaction, like etcd's `--max-txn-ops`."),
 
+    entry<&settings::mcp, &mcp_settings::enabled>("mcp", "enabled", 0, 1, "Serve `POST /mcp`."),
+    entry<&settings::mcp, &mcp_settings::allow_writes>(
+        "mcp", "allow_writes", 0, 1, "Offer the tools `put`, `patch` and `delete` to tokens that may write."),
+
     entry<&settings::read_replicas, &read_replica_settings::allow>(
         "read_replicas", "allow", 0, 1,
         "The leader adds nodes that start with `--read-replica`. Turning this off removes none."),
@@ -318,9 +322,9 @@ constexpr std::array table{
         "key. `\"0\"` turns this off."),
 };
 
-constexpr std::array<std::string_view, 14> sections{
-    "cluster",   "node", "raft", "storage",    "limits", "http",   "search",
-    "embedding", "log",  "tls",  "client_tls", "etcd",   "backup", "read_replicas"};
+constexpr std::array<std::string_view, 15> sections{
+    "cluster", "node", "raft",       "storage", "limits", "http",          "search", "embedding",
+    "log",     "tls",  "client_tls", "etcd",    "backup", "read_replicas", "mcp"};
 
 constexpr std::array<renamed_key, 4> renamed{{{"embedding", "maker", "provider"},
                                               {"search", "hnsw_links", "hnsw_m"},

@@ -31,13 +31,13 @@ troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${A
 
 # The parts of the protocols that know the front end.
 set(serving_sources http/gateway.cpp http/metrics.cpp rest/job_runner.cpp rest/monitoring_port.cpp rest/mount.cpp
-  grpc/connection.cpp grpc/server.cpp grpc/standard_metrics.cpp)
-foreach(protocol http rest grpc)
+  mcp/mount.cpp grpc/connection.cpp grpc/server.cpp grpc/standard_metrics.cpp)
+foreach(protocol http rest mcp grpc)
   file(GLOB ${protocol}_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${protocol}/*.cpp)
   list(REMOVE_ITEM ${protocol}_sources ${serving_sources})
 endforeach()
 
-troupe_library(rest FOLDERS transport SOURCES ${http_sources} ${rest_sources}
+troupe_library(rest FOLDERS transport SOURCES ${http_sources} ${rest_sources} ${mcp_sources}
   ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp PRECOMPILED values
   LINKS troupe::formats troupe::secrets troupe::tls Boost::url)
 add_dependencies(troupe_rest troupe_console)

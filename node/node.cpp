@@ -6,6 +6,7 @@
 #include "base/ascii.hpp"
 #include "base/process.hpp"
 #include "config/units.hpp"
+#include "net/mcp/mount.hpp"
 #include "net/peers/tcp.hpp"
 #include "net/rest/docs_ui.hpp"
 #include "net/rest/monitoring_port.hpp"
@@ -285,7 +286,9 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                                 registry);
   const auto gateway = loop->serve<net::http_gateway>(gateway_options);
   if (!gateway) return cannot_listen(gateway.error());
-  (*gateway)->mount(std::make_shared<net::rest_mount>((*gateway)->front(), **gateway, std::move(routes)));
+  (*gateway)->mount(std::make_shared<net::rest_mount>((*gateway)->front(), **gateway, routes));
+  const net::mcp_options mcp{config.mcp.enabled, config.mcp.allow_writes, TROUPE_VERSION};
+  (*gateway)->mount(std::make_shared<net::mcp_mount>(**gateway, std::move(routes), mcp));
   if (auto etcd = serve_etcd(*loop, **gateway, config, tls.etcd); !etcd) return cannot_listen(etcd.error());
   if (auto served = serve_monitoring(*loop, config, std::move(gateway_options), alive); !served)
     return cannot_listen(served.error());

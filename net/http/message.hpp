@@ -69,6 +69,7 @@ struct http_request {
   std::optional<std::string> foreign;       ///< the Host or Origin that decided about `sender`
   std::string body;                         ///< at most server_limits::body_bytes_max, unless it is an upload
   std::shared_ptr<const void> upload_share; ///< see http_server::admit()
+  std::string mcp_headers; ///< those whose names begin with Mcp-, as "\nname:value" with lower-case names
 };
 
 /// The body of a response: text, text or a stored value that is shared and not copied, or static bytes.

@@ -1,5 +1,7 @@
 #include "net/http/parser.hpp"
 
+#include "base/ascii.hpp"
+
 #include <boost/beast/core/string.hpp>
 #include <boost/beast/http/error.hpp>
 
@@ -121,6 +123,11 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
     if (boost::beast::iequals(name, "Last-Event-ID")) return once(request_.last_event_id, value);
     if (boost::beast::iequals(name, "Troupe-Cluster-Id")) return once(request_.cluster, value);
     if (boost::beast::iequals(name, "Grpc-Metadata-Hasleader")) request_.requires_leader = value == "true";
+    if (boost::beast::iequals(name.substr(0, 4), "Mcp-")) {
+      request_.mcp_headers += '\n';
+      std::ranges::transform(name, std::back_inserter(request_.mcp_headers), ascii::to_lower);
+      request_.mcp_headers.append(":").append(value.data(), value.size());
+    }
   }
 }
 

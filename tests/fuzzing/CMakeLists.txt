@@ -11,7 +11,7 @@ if(TROUPE_PURE_ONLY)
   set(fuzz_libraries ${pure_libraries})
 else()
   set(fuzz_targets ${pure_targets} client_port embedder_answer http_answer http_request http_text peer_messages
-      etcd_messages grpc_frames import_file import_workbook text_file archive)
+      etcd_messages grpc_frames import_file import_workbook text_file archive mcp_request)
   set(fuzz_libraries ${pure_libraries} troupe::etcd_translation troupe::grpc_session
       troupe::rest troupe::http_embedder troupe::messages troupe::files troupe::formats troupe::backup_target)
   list(APPEND seed_sources seeds_grpc.cpp seeds_http.cpp seeds_import.cpp seeds_peers.cpp)
@@ -27,6 +27,7 @@ set(links_of_http_request troupe::rest)
 set(links_of_http_text troupe::rest)
 set(links_of_import_file troupe::formats)
 set(links_of_import_workbook troupe::formats)
+set(links_of_mcp_request troupe::rest)
 set(links_of_peer_messages troupe::messages)
 set(links_of_text_file troupe::files)
 

@@ -23,7 +23,7 @@ void make_storage_seeds(const seed_sink& keep); ///< log_files, node_file, snaps
 void make_search_seeds(const seed_sink& keep);  ///< model_*, saved_text, search_*, vector_files
 void make_text_seeds(const seed_sink& keep);    ///< cluster_file, start_line
 void make_grpc_seeds(const seed_sink& keep);    ///< grpc_frames, etcd_messages
-void make_http_seeds(const seed_sink& keep);    ///< http_request, http_text, embedder_answer
+void make_http_seeds(const seed_sink& keep);    ///< http_request, http_text, embedder_answer, mcp_request
 void make_import_seeds(const seed_sink& keep);  ///< import_file, import_workbook
 void make_peer_seeds(const seed_sink& keep);    ///< archive, client_port, peer_messages
 

@@ -118,6 +118,23 @@ void make_http_seeds(const seed_sink& keep) {
        R"([{"error":{"code":429,"message":"quota","details":[{"retryDelay":"1.5s"}]}}])");
   keep("embedder_answer", "one",
        std::string("\0\2", 2) + R"({"object":"list","data":[{"embedding":[1,2,3]}],"usage":{}})");
+  const auto mcp = [&](const char* name, const std::string& rest, const std::string& headers = {}) {
+    keep("mcp_request", name, headers + '\0' + R"({"jsonrpc":"2.0","id":1,"method":)" + rest + "}");
+  };
+  mcp("initialize", R"("initialize","params":{"protocolVersion":"2025-06-18"})");
+  mcp("tools", R"("tools/list")");
+  mcp("search", R"("tools/call","params":{"name":"search","arguments":{"query":"a","filter":"n>1","limit":5,)"
+                R"("facets":["n"],"select":["n"],"sort":"","mode":null,"offset":1.0}})");
+  mcp("list", R"("tools/call","params":{"name":"list","arguments":{"delimiter":"/","keys_only":true}})");
+  mcp("put", R"("tools/call","params":{"name":"put","arguments":{"key":"a","value":{"base64":"AP8="},)"
+             R"("ttl":"1h","if_revision":0}})");
+  mcp("patch",
+      R"("tools/call","params":{"name":"patch","arguments":{"key":"a","patch":{},"if_revision":17}})");
+  mcp("current",
+      R"("tools/call","params":{"name":"get","arguments":{"key":"a"},"_meta":{)"
+      R"("io.modelcontextprotocol/protocolVersion":"2026-07-28",)"
+      R"("io.modelcontextprotocol/clientCapabilities":{}}})",
+      "\nmcp-protocol-version:2026-07-28\nmcp-method:tools/call\nmcp-name:=?base64?Z2V0?=");
 }
 
 } // namespace troupe::fuzzing

@@ -37,12 +37,14 @@ MAY_INCLUDE = {
     "client/cli": ("backup", "program", "formats", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
                    # It draws tokens and hashes passwords itself, so that neither travels.
                    "net/secrets/secrets.hpp",
+                   # `troupe mcp` relays to the HTTP port.
+                   "net/curl/",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
     "client/import": ("formats", "net/curl/", "net/etcd/rpc.pb.h", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
-    **{f"net/{name}": ("formats", "config", "command", "base") for name in ("http", "rest", "grpc", "etcd")},
+    **{f"net/{name}": ("formats", "config", "command", "base") for name in ("http", "rest", "mcp", "grpc", "etcd")},
 }
 
 # Their subdirectories only sort the files.
@@ -62,6 +64,8 @@ SUBFOLDER_MAY_INCLUDE = {
     "net/rest": ("net/http", "net/secrets", "net/frontend/lost_answer.hpp",
                  "net/frontend/passwords.hpp", "net/frontend/recent_metrics.hpp",
                  "net/frontend/reply_handler.hpp", "net/frontend/watch_sink.hpp"),
+    # The tools of MCP are requests to the routes.
+    "net/mcp": ("net/http", "net/rest/api.hpp"),
     # etcd's protocol is a translation too, which knows of gRPC only what a call is.
     "net/etcd/translation": ("net/grpc/call.hpp", "net/etcd/rpc.pb.h"),
     "net/etcd": ("net/etcd/translation", "net/http", "net/secrets", "net/frontend/frontend.hpp",

@@ -1,0 +1,27 @@
+#pragma once
+
+// /mcp on the HTTP port. For the thread of the event loop.
+
+#include "net/http/gateway.hpp"
+#include "net/mcp/exchange.hpp"
+#include "net/rest/api.hpp"
+
+namespace troupe::net {
+
+class mcp_mount final : public http_mount {
+public:
+  mcp_mount(http_gateway& gateway, api_options routes, const mcp_options& options);
+
+  std::optional<route_family> serves(const http_request& request) const override;
+  void on_request(http_request&& request, const http_exchange& exchange) override;
+
+private:
+  void proceed(const std::shared_ptr<mcp_exchange>& state, parsed<http_request> next,
+               const http_exchange& exchange, std::string_view key = {});
+
+  http_gateway& gateway_;
+  http_api api_;
+  mcp_options options_;
+};
+
+} // namespace troupe::net

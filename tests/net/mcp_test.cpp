@@ -1,0 +1,218 @@
+// MCP as a translation. tests/process/test_mcp.py has the official client and a real node.
+
+#include "net/mcp/exchange.hpp"
+#include "tests/net/http_api_fixture.hpp"
+
+#include <boost/json/serialize.hpp>
+
+namespace troupe::net::mcp_tests {
+namespace {
+
+namespace json = boost::json;
+using testing::HasSubstr;
+
+constexpr mcp_options writing{true, true, "1.2.3"};
+constexpr std::string_view current_headers = "\nmcp-protocol-version:2026-07-28";
+
+std::string meta(const std::string& version = "2026-07-28") {
+  return R"("_meta":{"io.modelcontextprotocol/clientCapabilities":{},)"
+         R"("io.modelcontextprotocol/protocolVersion":")" +
+         version + "\"}";
+}
+
+http_request message(const std::string& method, const std::string& params = {}, std::string headers = {}) {
+  auto request = test::post("/mcp", R"({"jsonrpc":"2.0","id":7,"method":")" + method + R"(","params":{)" +
+                                        params + "}}");
+  request.mcp_headers = std::move(headers);
+  return request;
+}
+
+http_request call(const std::string& tool, const std::string& arguments) {
+  return message("tools/call", R"("name":")" + tool + R"(","arguments":)" + arguments);
+}
+
+struct played {
+  std::vector<http_request> asked;
+  unsigned status = 0;
+  json::value body;
+
+  const json::value& at(const std::string& pointer) const { return body.at_pointer(pointer); }
+  const json::value& output(const std::string& pointer) const {
+    return at("/result/structuredContent" + pointer);
+  }
+  std::string tool_error() const {
+    EXPECT_EQ(at("/result/isError"), true);
+    return at("/result/content/0/text").as_string().c_str();
+  }
+};
+
+/// The routes give these answers in turn.
+played play(const http_request& request, std::vector<http_response> answers = {},
+            const mcp_options& options = writing) {
+  played out;
+  mcp_exchange exchange{options};
+  auto next = exchange.begin(request);
+  while (next) {
+    out.asked.push_back(*next);
+    next = exchange.resume(std::move(answers.at(out.asked.size() - 1)));
+  }
+  EXPECT_EQ(out.asked.size(), answers.size());
+  out.status = next.response().status;
+  if (next.response().body.size() > 0) out.body = json::parse(next.response().body.view());
+  return out;
+}
+
+http_response answer(std::string body, unsigned status = 200) {
+  return {status, {}, {}, std::move(body)};
+}
+
+http_response anybody() {
+  return answer(R"({"access_control":false,"roles":[]})");
+}
+
+std::string rows(int count, std::size_t value_bytes) {
+  json::array all;
+  for (int i = 0; i < count; ++i)
+    all.push_back(
+        {{"key", std::to_string(i)}, {"value", std::string(value_bytes, 'x')}, {"mod_revision", 3}});
+  return json::serialize(all);
+}
+
+TEST(mcp, initialize_agrees_on_a_version_that_has_it) {
+  for (const auto& versions : {std::pair{"2024-11-05", "2024-11-05"}, {"2026-07-28", "2025-11-25"}}) {
+    const auto asked = message("initialize", std::string{R"("protocolVersion":")"} + versions.first + '"');
+    EXPECT_EQ(play(asked, {anybody()}).at("/result/protocolVersion"), versions.second);
+  }
+}
+
+TEST(mcp, the_current_revision_needs_no_handshake) {
+  const std::string headers{current_headers};
+  const auto found =
+      play(message("server/discover", meta(), headers + "\nmcp-method:server/discover"), {anybody()});
+  EXPECT_EQ(found.at("/result/supportedVersions/0"), "2026-07-28");
+  EXPECT_EQ(found.at("/result/_meta/io.modelcontextprotocol~1serverInfo/version"), "1.2.3");
+  const auto deleted = play(message("tools/call", meta() + R"(,"name":"delete","arguments":{"key":"a"})",
+                                    headers + "\nmcp-method:tools/call\nmcp-name:=?base64?ZGVsZXRl?="),
+                            {answer(R"({"revision":4})")});
+  EXPECT_EQ(deleted.at("/result/resultType"), "complete");
+  EXPECT_EQ(deleted.output("/revision"), 4);
+}
+
+TEST(mcp, wrong_messages_get_the_codes_of_the_specification) {
+  const std::string current{current_headers};
+  const std::string list = "\nmcp-method:tools/list";
+  const std::tuple<http_request, unsigned, int> cases[]{
+      {test::post("/mcp", "{"), 400, -32'700},
+      {test::post("/mcp", R"([{"jsonrpc":"2.0","id":1,"method":"ping"}])"), 400, -32'600},
+      {test::post("/mcp", R"({"jsonrpc":"2.0","id":null,"method":"ping"})"), 400, -32'600},
+      {message(std::string(257, 'm')), 400, -32'600},
+      {message("resources/list"), 200, -32'601},
+      {message("ping", meta(), current + "\nmcp-method:ping"), 404, -32'601},
+      {call("compact", "{}"), 200, -32'602},
+      {message("tools/list", {}, current + list), 400, -32'602},
+      {message("tools/list", meta(), list), 400, -32'020},
+      {message("tools/list", meta(), current), 400, -32'020},
+      {message("tools/list", meta(), current + list + list), 400, -32'020},
+      {message("tools/call", meta() + R"(,"name":"put")", current + "\nmcp-method:tools/call\nmcp-name:get"),
+       400, -32'020},
+      {message("tools/list", meta("2099-01-01"), "\nmcp-protocol-version:2099-01-01" + list), 400, -32'022},
+      {message("tools/list", {}, "\nmcp-protocol-version:1"), 400, -32'022}};
+  for (const auto& [request, status, code] : cases) {
+    const auto done = play(request);
+    EXPECT_EQ(done.status, status) << request.body;
+    EXPECT_EQ(done.at("/error/code"), code) << request.body;
+  }
+  EXPECT_EQ(play(test::post("/mcp", R"({"jsonrpc":"2.0","method":"notifications/initialized"})")).status,
+            202U);
+  EXPECT_EQ(play(test::get("/mcp")).status, 405U);
+  EXPECT_EQ(play(message("ping"), {}, {false, false, {}}).status, 404U);
+}
+
+TEST(mcp, tools_that_write_need_the_setting_and_a_permission) {
+  const auto tools = [](const std::string& role, const mcp_options& options = writing) {
+    const auto caller = answer(R"({"access_control":true,"roles":[)" + role + "]}");
+    return play(message("tools/list"), {caller}, options).at("/result/tools").as_array().size();
+  };
+  EXPECT_EQ(tools(R"({"write":["a/"]})"), 7U);
+  EXPECT_EQ(tools(R"({"write":[],"write_ranges":[{}]})"), 7U);
+  EXPECT_EQ(tools(R"({"write":[]})"), 4U);
+  EXPECT_EQ(tools(R"({"write":["a/"]})", {}), 4U);
+  EXPECT_EQ(play(call("delete", R"({"key":"a"})"), {}, {}).at("/error/code"), -32'602);
+}
+
+TEST(mcp, wrong_arguments_are_named) {
+  for (const auto& [tool, arguments, said] : std::initializer_list<std::array<std::string, 3>>{
+           {"get", "{}", "key is required"},
+           {"get", "[]", "must be an object"},
+           {"get", R"({"key":1})", "key must be a string"},
+           {"get", R"({"key":"a","key":"b"})", "key is given twice"},
+           {"get", R"({"name":"a"})", "the arguments are key, offset"},
+           {"search", R"({"limit":101})", "limit must be a whole number from 1 to 100"},
+           {"search", R"({"mode":"fuzzy"})", R"(one of ["text","semantic","hybrid"])"},
+           {"delete", R"({"key":"a","if_revision":-1})", "from 1 on"},
+           {"put", R"({"key":"a","value":{"base64":"?"}})", "not valid base64"}})
+    EXPECT_THAT(play(call(tool, arguments)).tool_error(), HasSubstr(said));
+}
+
+TEST(mcp, arguments_stay_data) {
+  auto request = call("put", R"({"key":"../x?ttl=1s&","value":{"n":12345678901234567890123},"ttl":null})");
+  request.authorization = "Bearer t";
+  const auto asked = play(request, {answer("{}")}).asked.at(0);
+  EXPECT_EQ(asked.target, "/v1/kv?key=..%2Fx%3Fttl%3D1s%26");
+  EXPECT_EQ(asked.body, R"({"n":12345678901234567890123})");
+  EXPECT_EQ(asked.authorization, "Bearer t");
+}
+
+TEST(mcp, only_a_search_without_a_mode_falls_back_to_words) {
+  const auto refused = answer(R"({"detail":"no model"})", 400);
+  const auto found = play(call("search", R"({"query":"a"})"), {refused, answer(R"({"hits":[],"total":0})")});
+  EXPECT_THAT(found.asked.at(0).body, HasSubstr(R"("mode":"hybrid")"));
+  EXPECT_EQ(found.output("/mode"), "text");
+  EXPECT_EQ(play(call("search", R"({"query":"a","mode":"hybrid"})"), {refused}).tool_error(), "no model");
+}
+
+TEST(mcp, an_outage_is_waited_for_once) {
+  EXPECT_EQ(play(call("search", R"({"query":"a"})"), {answer(R"({"detail":"no leader"})", 503)}).tool_error(),
+            "no leader");
+}
+
+TEST(mcp, a_denial_says_what_is_permitted) {
+  const auto denied = play(call("list", "{}"),
+                           {answer(R"({"detail":"no"})", 403), answer(R"({"roles":[{"read":["notes/"]}]})")});
+  EXPECT_THAT(denied.tool_error(), HasSubstr(R"({"read":["notes/"]})"));
+}
+
+TEST(mcp, pages_are_bounded_and_go_on_where_they_end) {
+  const auto hits = answer(R"({"total":500,"hits":)" + rows(100, 5'000) + "}");
+  const auto found = play(call("search", R"({"limit":100,"offset":7})"), {hits});
+  EXPECT_LT(json::serialize(found.output("")).size(), tool_call::page_bytes_max + 500);
+  EXPECT_EQ(found.output("/next_offset"), 7 + found.output("/hits").as_array().size());
+  EXPECT_EQ(found.output("/hits/0/next_offset"), tool_call::row_value_bytes_max);
+  EXPECT_EQ(play(call("search", R"({"select":["a"]})"), {hits}).output("/hits/0/next_offset"), 0);
+
+  const auto page = [](int count) { return answer(R"({"cursor":"c","items":)" + rows(count, 900) + "}"); };
+  const auto listed = play(call("list", "{}"), {page(50), page(25)});
+  EXPECT_EQ(listed.asked.at(1).target, "/v1/kv?limit=25");
+  EXPECT_EQ(listed.output("/cursor"), "c");
+}
+
+TEST(mcp, the_parts_of_a_value_add_up_to_it) {
+  std::string text;
+  while (text.size() < 3 * tool_call::part_bytes_max)
+    text += "\"€\n𝄞";
+  const auto stored =
+      answer(json::serialize(json::object{{"key", "k"}, {"value", text}, {"mod_revision", 3}}));
+  std::string joined;
+  for (bool more = true; more;) {
+    const auto part =
+        play(call("get", R"({"key":"k","offset":)" + std::to_string(joined.size()) + "}"), {stored});
+    joined += part.output("/value_part").as_string();
+    more = part.output("").as_object().contains("next_offset");
+    EXPECT_TRUE(!more || part.output("/next_offset") == joined.size());
+  }
+  EXPECT_EQ(joined, text);
+  EXPECT_THAT(play(call("get", R"({"key":"k","offset":99999})"), {stored}).tool_error(), HasSubstr("beyond"));
+}
+
+} // namespace
+} // namespace troupe::net::mcp_tests

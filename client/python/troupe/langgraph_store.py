@@ -35,7 +35,7 @@ from langgraph.store.base import (
 from . import protocol
 from .client import DatabaseClient
 from .ends import duration
-from .errors import InvalidRequest
+from .errors import Forbidden, InvalidRequest
 from .langchain_filters import filter_of
 from .langchain_index import Index
 from .langgraph_keys import parts_of, path_of
@@ -173,8 +173,12 @@ class TroupeStore(BaseStore):
             Txn([Compare(one.key, "mod_revision", "==", one.mod_revision)], [Touch(one.key, one.value["ttl"])])
             for one in found if one.value.get("ttl")
         ]
-        if touches:
-            self._db.txn(success=touches)
+        try:
+            if touches:
+                self._db.txn(success=touches)
+        except Forbidden as error:
+            remedy = 'a read renews TTLs, unless the store has ttl={"refresh_on_read": False}'
+            raise Forbidden(f"{error}; {remedy}", error.status, error.type) from error
 
     def _namespaces(self, op: ListNamespacesOp) -> list[tuple[str, ...]]:
         conditions = op.match_conditions or ()

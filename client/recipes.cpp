@@ -65,6 +65,7 @@ public:
       const auto first = reach_front();
       if (first && *first) return held_lock{*std::move(lease_), std::move(key_), token_};
       const auto left = std::chrono::milliseconds(until_ms_ - now_ms());
+      if (gives_up()) return given_up();
       if (first) {
         gone_ = true;
         if (left.count() <= 0)
@@ -82,6 +83,9 @@ public:
   }
 
 private:
+  bool gives_up() const { return options_.gives_up && options_.gives_up(); }
+  static failure given_up() { return {failure_kind::conflict, "the wait for the lock was given up"}; }
+
   static bool is_outage(const failure& why) {
     if (why.no_room) return false;
     return why.kind == failure_kind::unavailable || why.kind == failure_kind::timed_out ||
@@ -141,7 +145,9 @@ private:
       if (left.count() <= 0)
         return failure{failure_kind::conflict,
                        std::string{of.value.view()} + " has the lock, or waits before this program"};
-      const auto events = watch.next(std::min(left, lease_->left()));
+      if (gives_up()) return given_up();
+      const auto step = options_.gives_up ? std::chrono::milliseconds{100} : left;
+      const auto events = watch.next(std::min({left, step, lease_->left()}));
       if (events && events->changes.front().what != key_event::kind::put) return {};
       if (!events && events.error().kind == failure_kind::compacted) return {}; // the caller looks again
       if (!events && events.error().kind != failure_kind::timed_out) return events.error();

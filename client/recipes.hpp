@@ -6,6 +6,7 @@
 #include "client/client.hpp"
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +21,9 @@ struct lock_options {
   std::optional<std::chrono::milliseconds> wait = {};
   /// Shown to others, as the value of the key. Empty: the host and the process.
   std::string value = {};
+  /// Is asked ten times a second while others have the lock, and after each request that fails. True ends the
+  /// wait with failure_kind::conflict.
+  std::function<bool()> gives_up = {};
 };
 
 /// A lock that this program holds until the object is destroyed, or until it is lost.

@@ -270,6 +270,20 @@ constexpr command_help command_helps[]{
     {"whoami", access_group, R"sh(
   # Check whose token a file holds
   $ troupe --token-file web.token whoami)sh"},
+    {"login", access_group, R"sh(
+  # Enter a token once, so that later commands need none
+  $ troupe --endpoints db1:6000,db2:6000 login)sh"},
+    {"logout", access_group, R"sh(
+  # Forget it; the token itself stays valid
+  $ troupe --endpoints db1:6000,db2:6000 logout)sh"},
+    {"lock", other_group, R"sh(
+  # Run a job on one machine at a time
+  $ troupe lock nightly-report -- echo "42 orders"
+  # Skip it if another machine is still at it after five seconds
+  $ troupe lock nightly-report --wait 5s -- echo "42 orders")sh"},
+    {"mcp", other_group, R"sh(
+  # The command for the settings of an MCP client
+  $ troupe mcp http://db1:8000/mcp,http://db2:8000/mcp)sh"},
     {"help", other_group, R"sh(
   # Show the help of a nested command
   $ troupe help member add)sh"},

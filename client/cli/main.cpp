@@ -5,6 +5,7 @@
 #include "base/value_pool.hpp"
 #include "client/cli/access.hpp"
 #include "client/cli/help.hpp"
+#include "client/cli/login.hpp"
 #include "client/cli/offline.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/usage.hpp"
@@ -52,13 +53,18 @@ void add_global(CLI::App& app, raw_options& raw) {
       ->default_str("text");
 }
 
-/// Cuts off what follows --exec of a watch, because its options are not ours.
-std::vector<std::string> take_command(int& argc, char** argv) {
+/// Cuts off what follows --exec of a watch or -- of a lock, because its options are not ours.
+std::vector<std::string> take_command(const CLI::App& app, int& argc, char** argv) {
   const auto end = argv + argc;
-  const auto watch = std::find(argv + 1, end, std::string_view{"watch"});
+  auto name = argv + 1;
+  for (; name < end && **name == '-'; ++name)
+    if (const auto* global = app.get_option_no_throw(*name); global && global->get_items_expected_max() > 0)
+      if (++name == end) break; // past its value
+  if (name == end || (*name != std::string_view{"watch"} && *name != std::string_view{"lock"})) return {};
+  const std::string_view mark = *name == std::string_view{"lock"} ? "--" : "--exec";
   const auto exec =
-      std::find_if(watch, end, [](std::string_view word) { return word == "--exec" || word == "--"; });
-  if (end - exec < 2 || std::string_view{*exec} != "--exec") return {};
+      std::find_if(name, end, [&](std::string_view word) { return word == mark || word == "--"; });
+  if (end - exec < 2 || *exec != mark) return {};
   argc = static_cast<int>(exec - argv);
   return {exec + 1, end};
 }
@@ -88,7 +94,7 @@ cli_actions add_commands(CLI::App& app, raw_options& raw, std::vector<std::strin
   add_lease_commands(app, actions);
   add_batch_commands(app, actions);
   add_scan_commands(app, raw, actions);
-  add_watch_command(app, std::move(exec), actions);
+  add_watch_command(app, exec, actions);
   add_search_command(app, raw, actions);
   add_collection_commands(app, actions);
   add_import_command(app, actions);
@@ -102,6 +108,9 @@ cli_actions add_commands(CLI::App& app, raw_options& raw, std::vector<std::strin
   add_maintenance_commands(app, actions);
   add_member_commands(app, actions);
   add_access_commands(app, actions);
+  add_login_commands(app, actions);
+  add_lock_command(app, std::move(exec), actions);
+  add_mcp_command(app, raw, actions);
   add_help_command(app, actions);
   complete_help(app);
   return actions;
@@ -124,7 +133,7 @@ int main(int argc, char** argv) {
   if (const auto failed = run_offline(app, argc, argv)) return static_cast<int>(*failed);
   // Ignore SIGPIPE: when the reader ends early, the write fails.
   std::signal(SIGPIPE, SIG_IGN);
-  const auto actions = add_commands(app, raw, take_command(argc, argv));
+  const auto actions = add_commands(app, raw, take_command(app, argc, argv));
   try {
     parse_command_line(app, argc, argv);
   } catch (const CLI::ParseError& e) {
@@ -143,6 +152,9 @@ int main(int argc, char** argv) {
   if (!token) return static_cast<int>(say(o, token.error()));
   o.client.token = *token;
   auto* chosen = app.get_subcommands().front();
+  // The first makes a saved token, and the second talks to other ports.
+  if (token->empty() && chosen->get_name() != "login" && chosen->get_name() != "mcp")
+    o.client.token = saved_token(o);
   if (auto nested = chosen->get_subcommands(); !nested.empty()) chosen = nested.front();
   try {
     return static_cast<int>(actions.at(chosen)(o));

@@ -60,6 +60,7 @@ key_end end_of(const expiry_arguments& o, key_end otherwise = {});
 // The groups of commands.
 void add_key_commands(CLI::App& app, raw_options& raw, cli_actions& actions);
 void add_lease_commands(CLI::App& app, cli_actions& actions);
+void add_lock_command(CLI::App& app, std::vector<std::string> command, cli_actions& actions);
 void add_batch_commands(CLI::App& app, cli_actions& actions);
 void add_scan_commands(CLI::App& app, raw_options& raw, cli_actions& actions);
 void add_watch_command(CLI::App& app, std::vector<std::string> exec, cli_actions& actions);
@@ -75,5 +76,6 @@ void add_verify_command(CLI::App& app, cli_actions& actions);
 void add_maintenance_commands(CLI::App& app, cli_actions& actions);
 void add_member_commands(CLI::App& app, cli_actions& actions);
 void add_access_commands(CLI::App& app, cli_actions& actions);
+void add_mcp_command(CLI::App& app, raw_options& raw, cli_actions& actions);
 
 } // namespace troupe::client

@@ -71,6 +71,25 @@ def test_users_roles_and_tokens(cluster):
     ada.refused("get", "shop/cart/1", code=DENIED)
 
 
+def test_a_saved_token_ranks_last_and_goes_only_to_its_endpoints(cluster, tmp_path):
+    def at(endpoints, token=None, authority="clients"):
+        made = cli(cluster, token, endpoints, authority)
+        made.environment["XDG_CONFIG_HOME"] = str(tmp_path)
+        return made
+
+    ports, user = cluster.client_ports, new_user(cluster, read=["shop/"])
+    at(ports[:2]).refused("login", stdin=b"wrong\n", code=DENIED)
+    assert "needs no token" in at(peers(cluster), user["token"], "members").refused("login", code=INVALID)
+    at(ports[:2]).ok("login", stdin=user["token"].encode())
+    assert (tmp_path / "troupe/tokens").stat().st_mode & 0o777 == 0o600
+    assert at(ports[1:2]).ok("whoami").startswith(user["user"].encode())
+    at(ports[:2], cluster.token).ok("user", "list")
+    at(peers(cluster), None, "members").ok("user", "list")
+    at(ports).refused("whoami", code=DENIED)
+    at(ports[:2]).ok("logout")
+    at(ports[:2]).refused("whoami", code=DENIED)
+
+
 def test_a_backup_needs_its_permission(cluster, tmp_path):
     cli(cluster, new_user(cluster, read=[""], cluster=["members"])["token"]).refused("backup", tmp_path / "b", code=DENIED)
     assert cli(cluster, new_user(cluster, cluster=["snapshots"])["token"])("backup", tmp_path / "b")[0] == 0

@@ -1,0 +1,93 @@
+"""POST /mcp and `troupe mcp`. The official client plays the cases of tests/mcp/cases.mjs."""
+
+import json
+import os
+import socket
+import subprocess
+
+import pytest
+from support.access import ask, manage, new_user, start_with_access_control
+from support.cli import INVALID, Cli, peers
+from support.cluster import Cluster
+from support.deadline import wait_until
+from support.ports import free_port
+from support.programs import CHECKOUT, MODEL, program
+
+SETTINGS = {"mcp": {"allow_writes": True}, "embedding": {"provider": "builtin", "model_file": str(MODEL)}}
+LIST = {"jsonrpc": "2.0", "id": 1, "method": "tools/list"}
+transports = pytest.mark.parametrize("stdio", [False, True], ids=["http", "stdio"])
+
+
+def with_model(cluster):
+    wait_until(lambda: cluster.nodes[0].status()["search"]["model"], 30, "the model is the cluster's")
+    return cluster
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("open"), size=1, settings=SETTINGS) as made:
+        yield with_model(made.start())
+
+
+@pytest.fixture(scope="module")
+def guarded(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("guarded"), size=1, settings=SETTINGS) as made:
+        with_model(start_with_access_control(made))
+        manage(made, "PUT /v1/kv/open/1", {"title": "open report"}, 201)
+        manage(made, "PUT /v1/kv/secret/1", {"title": "secret report", "salary": 1}, 201)
+        yield made
+
+
+def play(case, cluster, stdio, token=None):
+    command = ["node", CHECKOUT / "tests/mcp/cases.mjs", case, cluster.nodes[0].url + "/mcp", *[program("troupe")] * stdio]
+    environment = {**os.environ, **({"TROUPE_TOKEN": token} if token else {})}
+    done = subprocess.run(command, capture_output=True, text=True, env=environment, timeout=90, check=False)
+    assert (done.returncode, done.stdout) == (0, "passed\n"), done.stderr
+
+
+@transports
+def test_every_tool(cluster, stdio):
+    play("writer", cluster, stdio)
+
+
+@transports
+def test_a_token_has_its_permissions(guarded, stdio):
+    play("writer", guarded, stdio, new_user(guarded, read=["notes/"], write=["notes/"])["token"])
+    play("reader", guarded, stdio, new_user(guarded, read=["open/"])["token"])
+    play("stranger", guarded, stdio)
+    play("stranger", guarded, stdio, "wrong")
+
+
+def test_it_has_the_checks_and_metrics_of_the_port(cluster):
+    node, refused = cluster.nodes[0], 'troupe_http_requests_total{code="4xx",route="mcp"}'
+    before = node.metrics()[refused]
+    ask(node, None, "POST /mcp", LIST, 403, {"Origin": "https://other.example"})
+    ask(node, None, "POST /mcp", LIST, 421, {"Host": "other.example"})
+    assert node.metrics()[refused] == before + 2
+
+
+def test_the_settings(make_cluster):
+    default, off = (make_cluster(size=1, settings=settings).start().nodes[0] for settings in ({}, {"mcp": {"enabled": False}}))
+    assert all(tool["annotations"]["readOnlyHint"] for tool in ask(default, None, "POST /mcp", LIST, 200)["result"]["tools"])
+    assert "[mcp]" in ask(off, None, "POST /mcp", LIST, 404)["detail"]
+
+
+def test_the_relay_sets_the_headers_of_the_current_revision_and_skips_a_node_that_is_down(cluster):
+    meta = {"io.modelcontextprotocol/protocolVersion": "2026-07-28", "io.modelcontextprotocol/clientCapabilities": {}}
+    call = {**LIST, "method": "tools/call", "params": {"name": "collections", "_meta": meta}}
+    said = Cli(peers(cluster)).ok("mcp", f"127.0.0.1:{free_port()},{cluster.nodes[0].url}", stdin=f"{{\n\n{json.dumps(call)}".encode())
+    broken, answered = map(json.loads, said.splitlines())
+    assert (broken["error"]["code"], answered["result"]["structuredContent"]["collections"]) == (-32700, [])
+
+
+def test_the_relay_leaves_a_node_that_hangs(cluster):
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        urls = f"127.0.0.1:{silent.getsockname()[1]},{cluster.nodes[0].url}"
+        said = Cli(peers(cluster))("--timeout", "3s", "mcp", urls, stdin=f"{json.dumps(LIST)}\n".encode() * 2)[1]
+    assert ["result" in json.loads(line) for line in said.splitlines()] == [False, True]
+
+
+def test_the_relay_never_uses_the_peer_port(guarded):
+    cli = Cli(peers(guarded))
+    assert "URL" in cli.refused("mcp", code=INVALID)
+    assert "error" in json.loads(cli("--timeout", "1s", "mcp", peers(guarded)[0], stdin=json.dumps(LIST).encode())[1])

@@ -8,7 +8,7 @@ namespace {
 
 class embedder_sync : public embedder_test {
 protected:
-  void write(command c, std::uint64_t id = 7) {
+  void write(const command& c, std::uint64_t id = 7) {
     write_request w{encode_command(c), true};
     raft.tell(actor, embed_writes{{{id, 5'000, w}}}, sink.as<answer_sink_actor>());
     s.run();

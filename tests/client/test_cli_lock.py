@@ -41,7 +41,8 @@ def runs(pid):
 
 def test_the_command_has_its_arguments_input_and_exit_code(cli):
     script = 'cat; echo "$1" "$2" $((TROUPE_LOCK_TOKEN > 0)); exit 7'
-    assert cli("lock", "job", "--", "sh", "-c", script, "-", "--wait", "[a,b]", stdin=b"in ") == (7, b"in --wait [a,b] 1\n", "")
+    done = cli("lock", "job", "--", "sh", "-c", script, "-", "--wait", "[a,b]", stdin=b"in ")
+    assert done == (7, b"in --wait [a,b] 1\n", "")
     assert "No such file" in cli.refused("lock", "job", "--wait", "5s", "--", "/absent", code=127)
     for wrong in ((), ("echo", "--wait", "5s"), ("--ttl", "1ms", "--", "true")):
         cli.refused("lock", "job", *wrong, code=INVALID)

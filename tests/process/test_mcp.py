@@ -39,7 +39,8 @@ def guarded(tmp_path_factory):
 
 
 def play(case, cluster, stdio, token=None):
-    command = ["node", CHECKOUT / "tests/mcp/cases.mjs", case, cluster.nodes[0].url + "/mcp", *[program("troupe")] * stdio]
+    relay = [program("troupe")] if stdio else []
+    command = ["node", CHECKOUT / "tests/mcp/cases.mjs", case, cluster.nodes[0].url + "/mcp", *relay]
     environment = {**os.environ, **({"TROUPE_TOKEN": token} if token else {})}
     done = subprocess.run(command, capture_output=True, text=True, env=environment, timeout=90, check=False)
     assert (done.returncode, done.stdout) == (0, "passed\n"), done.stderr
@@ -67,15 +68,17 @@ def test_it_has_the_checks_and_metrics_of_the_port(cluster):
 
 
 def test_the_settings(make_cluster):
-    default, off = (make_cluster(size=1, settings=settings).start().nodes[0] for settings in ({}, {"mcp": {"enabled": False}}))
-    assert all(tool["annotations"]["readOnlyHint"] for tool in ask(default, None, "POST /mcp", LIST, 200)["result"]["tools"])
+    default, off = (make_cluster(size=1, settings=one).start().nodes[0] for one in ({}, {"mcp": {"enabled": False}}))
+    tools = ask(default, None, "POST /mcp", LIST, 200)["result"]["tools"]
+    assert [tool["annotations"]["readOnlyHint"] for tool in tools] == [True] * 4
     assert "[mcp]" in ask(off, None, "POST /mcp", LIST, 404)["detail"]
 
 
 def test_the_relay_sets_the_headers_of_the_current_revision_and_skips_a_node_that_is_down(cluster):
     meta = {"io.modelcontextprotocol/protocolVersion": "2026-07-28", "io.modelcontextprotocol/clientCapabilities": {}}
     call = {**LIST, "method": "tools/call", "params": {"name": "collections", "_meta": meta}}
-    said = Cli(peers(cluster)).ok("mcp", f"127.0.0.1:{free_port()},{cluster.nodes[0].url}", stdin=f"{{\n\n{json.dumps(call)}".encode())
+    urls = f"127.0.0.1:{free_port()},{cluster.nodes[0].url}"
+    said = Cli(peers(cluster)).ok("mcp", urls, stdin=f"{{\n\n{json.dumps(call)}".encode())
     broken, answered = map(json.loads, said.splitlines())
     assert (broken["error"]["code"], answered["result"]["structuredContent"]["collections"]) == (-32700, [])
 

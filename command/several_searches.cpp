@@ -20,7 +20,7 @@ std::size_t list_bytes(const search_request& r) {
   auto size = r.filter.size() + r.vector.size() * sizeof(float);
   if (r.keys)
     for (const auto& key : *r.keys)
-      size += sizeof(std::uint64_t) + key.size();
+      size += sizeof(std::string) + key.size();
   for (const auto& other : r.further)
     size += list_bytes(other);
   return size;

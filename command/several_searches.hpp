@@ -23,7 +23,7 @@ Joined& search_at(Joined& joined, std::size_t number) {
   return number == 0 ? joined : joined.further[number - 1];
 }
 
-/// Of their filters, vectors and keys, which can be long.
+/// The memory of their filters, vectors and keys, which can be long.
 std::size_t list_bytes(const search_request& r);
 /// Whether one of them has text_fallback.
 bool may_fall_back(const search_request& r);

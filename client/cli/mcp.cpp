@@ -35,11 +35,8 @@ public:
 
   /// One line of JSON; empty: the message gets no answer.
   std::string answer_to(std::string_view line) {
-    using net::mcp_error;
-    if (const auto valid = net::check_json(line, net::json_depth_any); !valid)
-      return net::mcp_error_text({}, mcp_error::parse, valid.error().detail);
     const auto message = net::read_mcp_message(line);
-    if (!message) return net::mcp_error_text({}, mcp_error::invalid_request, message.error().detail);
+    if (!message) return message.error().detail;
     // The node keeps no state that a notification could change.
     if (message->id.empty()) return {};
     const auto got = post(*message, line);
@@ -51,7 +48,7 @@ public:
                       : is_json            ? net::json_string_member(got.body, "detail").value_or(status)
                                            : status + ", and no answer of a node's HTTP port");
     report(o_, "mcp", why);
-    return net::mcp_error_text(message->id, mcp_error::internal, why);
+    return net::mcp_error_text(message->id, net::mcp_error::internal, why);
   }
 
 private:
@@ -87,7 +84,7 @@ exit_code run_mcp(const cli_options& o, const std::string& urls) {
   mcp_relay relay{o, urls};
   for (std::string line; std::getline(std::cin, line);) {
     if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
-    if (const auto answer = relay.answer_to(net::without_byte_order_mark(line)); !answer.empty())
+    if (const auto answer = relay.answer_to(line); !answer.empty())
       if (const auto shown = show(o, answer + '\n'); shown != exit_code::ok) return shown;
   }
   return exit_code::ok;

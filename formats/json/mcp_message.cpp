@@ -1,5 +1,6 @@
 #include "formats/json/mcp_message.hpp"
 
+#include "formats/json/json.hpp"
 #include "formats/json/parts.hpp"
 
 namespace troupe::net {
@@ -18,20 +19,32 @@ bool is_encoded_header(std::string_view value) {
 } // namespace
 
 result<mcp_message> read_mcp_message(std::string_view text) {
-  const auto invalid = [](std::string why) { return error{errc::invalid_argument, std::move(why)}; };
-  if (json_string_member(text, "jsonrpc") != "2.0")
-    return invalid(R"(a message is one object with "jsonrpc":"2.0"; batches are not supported)");
+  const auto invalid = [](const std::string& why, mcp_error code = mcp_error::invalid_request) {
+    return error{errc::invalid_argument, mcp_error_text({}, code, why)};
+  };
+  text = without_byte_order_mark(text);
+  if (const auto valid = check_json(text, json_depth_any); !valid)
+    return invalid(valid.error().detail, mcp_error::parse);
   mcp_message out;
-  auto method = json_string_member(text, "method");
-  if (!method) {
-    if (!json_member(text, "result").empty() || !json_member(text, "error").empty()) return out;
+  std::string_view version;
+  std::string_view method;
+  bool is_response = false;
+  each_json_part(text, [&](const std::string& name, std::string_view value) {
+    if (name == "jsonrpc") version = value;
+    if (name == "method") method = value;
+    if (name == "id") out.id = value;
+    if (name == "params") out.params = value;
+    if (name == "result" || name == "error") is_response = true;
+  });
+  if (!version.starts_with('"') || unescaped(version) != "2.0")
+    return invalid(R"(a message is one object with "jsonrpc":"2.0"; batches are not supported)");
+  if (!method.starts_with('"')) {
+    if (is_response) return mcp_message{};
     return invalid("method must be a string");
   }
-  out.method = *std::move(method);
-  out.id = json_member(text, "id");
+  out.method = unescaped(method);
   if (!out.id.empty() && !out.id.starts_with('"') && !is_json_number(out.id))
     return invalid("id must be a string or a number");
-  out.params = json_member(text, "params");
   if (!out.params.empty() && !out.params.starts_with('{') && out.params != "null")
     return invalid("params must be an object");
   out.name = json_string_member(out.params, "name");

@@ -28,7 +28,7 @@ struct mcp_message {
   bool has_capabilities = false;
 };
 
-/// Precondition: check_json() accepts the text.
+/// The detail of an error is the JSON-RPC answer.
 result<mcp_message> read_mcp_message(std::string_view text);
 
 /// `id`: empty if it is not known. `data` adds the members of "data".

@@ -38,4 +38,9 @@ inline std::optional<std::string> json_string_member(std::string_view object, st
   return value.starts_with('"') ? std::optional{unescaped(value)} : std::nullopt;
 }
 
+/// A string's characters, or the JSON of anything else.
+inline std::string json_as_text(std::string_view value) {
+  return value.starts_with('"') ? unescaped(value) : std::string{value};
+}
+
 } // namespace troupe::net

@@ -56,11 +56,8 @@ parsed<http_request> mcp_exchange::begin(const http_request& request) {
   if (request.method != http_method::post)
     return problem(problems::method_not_allowed, "this path supports POST; there are no sessions or streams",
                    "Allow: POST\r\n");
-  const auto text = without_byte_order_mark(request.body);
-  if (const auto valid = check_json(text, json_depth_any); !valid)
-    return fail(400, mcp_error::parse, valid.error().detail);
-  const auto message = read_mcp_message(text);
-  if (!message) return fail(400, mcp_error::invalid_request, message.error().detail);
+  const auto message = read_mcp_message(request.body);
+  if (!message) return mcp_response(400, message.error().detail);
   if (message->id.empty()) return http_response{202, {}, {}, {}};
   authorization_ = request.authorization;
   id_ = message->id;

@@ -55,6 +55,7 @@ result<tool_arguments> tool_arguments::read(std::string_view given, std::string_
       out.values_[name];
     } else if (const auto must = violation_of(value, property); !must.empty()) {
       wrong = name + " must be " + must;
+      if (const auto advice = json_string_member(property, "description")) wrong += ". " + *advice;
     } else {
       out.values_[name] = value;
     }
@@ -75,8 +76,7 @@ std::string_view tool_arguments::json(std::string_view name) const {
 
 std::optional<std::string> tool_arguments::text(std::string_view name) const {
   const auto value = json(name);
-  if (value.empty()) return std::nullopt;
-  return value.starts_with('"') ? unescaped(value) : std::string{value};
+  return value.empty() ? std::nullopt : std::optional{json_as_text(value)};
 }
 
 std::optional<std::uint64_t> tool_arguments::number(std::string_view name) const {

@@ -20,11 +20,6 @@ void copy_members(json_writer& out, std::string_view from, std::initializer_list
       out.add(name, json_raw{value});
 }
 
-/// What the parts of a long value are cut from.
-std::string text_of_value(std::string_view json) {
-  return json.starts_with('"') ? unescaped(json) : std::string{json};
-}
-
 /// An item or a hit, with at most so many bytes of its value. Returns where the rest of the value begins.
 std::optional<std::size_t> add_entry(json_writer& out, std::string_view entry, std::size_t offset,
                                      std::size_t bytes_max) {
@@ -32,7 +27,7 @@ std::optional<std::size_t> add_entry(json_writer& out, std::string_view entry, s
   out.add("revision", json_raw{json_member(entry, "mod_revision")});
   const auto value = json_member(entry, "value");
   if (value.empty()) return std::nullopt;
-  const auto text = text_of_value(value);
+  const auto text = json_as_text(value);
   if (offset == 0 && text.size() <= bytes_max) return out.add("value", json_raw{value}), std::nullopt;
   const auto begin = cut_utf8(text, offset).size();
   const auto part = cut_utf8(std::string_view{text}.substr(begin), bytes_max);
@@ -183,6 +178,7 @@ error tool_call::failure_of(const http_response& answer) const {
   auto text = json_string_member(body, "detail").value_or("");
   const auto part = json_string_member(body, "part");
   if (part == "q" && text.starts_with("q:")) text.replace(0, 1, "query");
+  if (part == "vector") text = "these keys have no model that could embed the query; use the mode text";
   if (part == "filter") text += filter_advice;
   if (answer.status == 410) text = "the cursor is too old; list again without it";
   if (answer.status == 412)
@@ -216,7 +212,7 @@ result<std::string> tool_call::search_output(std::string_view answer) const {
 
 result<std::string> tool_call::get_output(std::string_view answer) const {
   if (offset_ > 0)
-    if (const auto size = text_of_value(json_member(answer, "value")).size(); offset_ >= size)
+    if (const auto size = json_as_text(json_member(answer, "value")).size(); offset_ >= size)
       return error{errc::invalid_argument, "offset is beyond the value's " + std::to_string(size) + " bytes"};
   return json_object([&](json_writer& out) {
     if (const auto rest = add_entry(out, answer, offset_, part_bytes_max)) add_next_offset(out, *rest);

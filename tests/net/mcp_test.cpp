@@ -147,6 +147,8 @@ TEST(mcp, wrong_arguments_are_named) {
            {"get", R"({"key":1})", "key must be a string"},
            {"get", R"({"key":"a","key":"b"})", "key is given twice"},
            {"get", R"({"name":"a"})", "the arguments are key, offset"},
+           {"search", R"({"filter":{"a":1}})",
+            "must be a string. On fields that collections lists: price<20"},
            {"search", R"({"limit":101})", "limit must be a whole number from 1 to 100"},
            {"search", R"({"mode":"fuzzy"})", R"(one of ["text","semantic","hybrid"])"},
            {"delete", R"({"key":"a","if_revision":-1})", "from 1 on"},

@@ -54,7 +54,10 @@ def test_every_tool(cluster, stdio):
 @transports
 def test_a_token_has_its_permissions(guarded, stdio):
     play("writer", guarded, stdio, new_user(guarded, read=["notes/"], write=["notes/"])["token"])
-    play("reader", guarded, stdio, new_user(guarded, read=["open/"])["token"])
+    reader = new_user(guarded, read=["open/"])
+    play("reader", guarded, stdio, reader["token"])
+    line = "audit: by={user}/{id} was refused: the user {user} may not write the key".format(**reader)
+    wait_until(lambda: line in guarded.nodes[0].process.log(), 20, "the audit line")
     play("stranger", guarded, stdio)
     play("stranger", guarded, stdio, "wrong")
 
@@ -65,6 +68,13 @@ def test_it_has_the_checks_and_metrics_of_the_port(cluster):
     ask(node, None, "POST /mcp", LIST, 403, {"Origin": "https://other.example"})
     ask(node, None, "POST /mcp", LIST, 421, {"Host": "other.example"})
     assert node.metrics()[refused] == before + 2
+
+
+def test_a_search_by_meaning_among_vectors_of_clients_gets_a_remedy_that_a_tool_has(guarded):
+    manage(guarded, "PUT /v1/collections/photos", {"client_vectors": {"dimension": 2}}, None)
+    search = {"name": "search", "arguments": {"collection": "photos", "query": "lake", "mode": "semantic"}}
+    answer = manage(guarded, "POST /mcp", {**LIST, "method": "tools/call", "params": search})
+    assert "use the mode text" in answer["result"]["content"][0]["text"]
 
 
 def test_the_settings(make_cluster):

@@ -50,7 +50,9 @@ exit_code save_token(const cli_options& o, const std::string& token) {
   std::error_code shown_by_mkstemp;
   std::filesystem::create_directories(path.parent_path(), shown_by_mkstemp);
   // Against another login, until this program ends.
-  ::flock(::open(path.parent_path().c_str(), O_RDONLY | O_CLOEXEC), LOCK_EX);
+  const int directory = ::open(path.parent_path().c_str(), O_RDONLY | O_CLOEXEC);
+  if (directory >= 0 && ::flock(directory, LOCK_EX) != 0)
+    report(o, "not-locked", path.parent_path().string() + ": " + std::strerror(errno));
   auto all = read_saved_tokens();
   std::size_t removed = 0;
   for (const auto& endpoint : o.endpoints) {

@@ -5,6 +5,7 @@ import json
 import resource
 import shutil
 import socket
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from support.access import new_user, start_with_access_control
@@ -88,6 +89,9 @@ def test_a_saved_token_ranks_last_and_goes_only_to_its_endpoints(cluster, tmp_pa
     at(ports).refused("whoami", code=DENIED)
     at(ports[:2]).ok("logout")
     at(ports[:2]).refused("whoami", code=DENIED)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda port: at([port], user["token"]).ok("login"), ports))
+    at(ports).ok("whoami")
 
 
 def test_a_backup_needs_its_permission(cluster, tmp_path):

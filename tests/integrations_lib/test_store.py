@@ -1,14 +1,17 @@
 """LangGraph's store. test_vector_store.py tests the operators of filters."""
 
 import asyncio
+from pathlib import Path
 from typing import Any
 
 import pytest
 from langgraph.store.base import GetOp, PutOp
 from samples import AWKWARD, Letters
+from support.access import new_user, start_with_access_control
+from support.cluster import Cluster
 from support.deadline import wait_until
 
-from troupe import DatabaseClient, InvalidRequest
+from troupe import DatabaseClient, Forbidden, InvalidRequest
 from troupe.langgraph import TroupeStore
 
 A = ("a",)
@@ -97,6 +100,17 @@ def test_reads_renew_the_ttl(db: DatabaseClient, name: str) -> None:
 
     wait_until(expired, 60, "the idle item expires")
     assert keys(store.search(A)) == ["found", "got", "lasting"]
+
+
+def test_a_token_that_only_reads(tmp_path: Path) -> None:
+    with Cluster(tmp_path, 1) as cluster:
+        start_with_access_control(cluster)
+        with DatabaseClient(nodes=cluster.addresses, token=cluster.token) as admin:
+            TroupeStore(admin, "s").put(A, "1", {}, ttl=60)
+        with DatabaseClient(nodes=cluster.addresses, token=new_user(cluster, read=["s/"])["token"]) as reader:
+            with pytest.raises(Forbidden, match="refresh_on_read"):
+                TroupeStore(reader, "s").get(A, "1")
+            assert keys(asyncio.run(TroupeStore(reader, "s", ttl={"refresh_on_read": False}).asearch(A))) == ["1"]
 
 
 def test_a_batch(store: TroupeStore) -> None:

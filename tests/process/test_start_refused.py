@@ -40,7 +40,7 @@ def test_second_process_on_one_folder(single, tmp_path):
     config = tmp_path / "second.toml"
     text = single.cluster.config_path.read_text()
     for port in (single.http_port, single.peer_port):
-        text = text.replace(str(port), str(free_port()))
+        text = text.replace(f':{port}"', f':{free_port()}"')
     config.write_text(text)
     code, said = run_trouped(tmp_path, "--config", str(config), "--node", single.id)
     assert code == 2, said

@@ -31,12 +31,12 @@ class Checkout:
         self.script("deploy/install-dependencies", "#!/bin/sh\n")
         self.script("tools/cmake", CMAKE.format(programs=f"{program('trouped')} {program('troupe')}"))
         self.ports = {port: free_port() for port in (7000, 7001, 7002, 8000, 8001, 8002, 2379, 22379, 32379)}
-        for old, new in self.ports.items():
-            self.configure(f':{old}"', f':{new}"')
+        config = folder / "deploy/cluster.toml"
+        # In one pass, because a free port may be one of those that are replaced.
+        config.write_text(re.sub(r"(?<=127\.0\.0\.1:)\d+", lambda old: str(self.ports[int(old[0])]), config.read_text()))
         if with_model:
             self.script("deploy/fetch-model", f"#!/bin/sh\nmkdir -p build/model && ln -sf {MODEL_DIR} build/model/\n")
             return
-        config = folder / "deploy/cluster.toml"
         config.write_text(re.sub(r"(?ms)^\[embedding\]$.*?(?=^\[)", "", config.read_text()))
 
     def script(self, name, text):

@@ -13,7 +13,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <atomic>
 #include <cstdlib>
 #include <future>
 #include <iostream>
@@ -177,10 +176,9 @@ TEST_F(live_test, a_watch_misses_nothing_while_nodes_die) {
   auto watch = store.watch({.prefix = folder});
   // One call gets a second, in which there may be no leader.
   ASSERT_TRUE(eventually([&] { return watch.next(0ms).error().kind == failure_kind::timed_out; }));
-  std::atomic<bool> stop = false;
-  std::thread writer{[&] {
+  std::jthread writer{[&](const std::stop_token& stop) {
     client other{list_in("TROUPE_TEST_ENDPOINTS"), {.timeout = 60s}};
-    for (int i = 0; !stop; ++i) {
+    for (int i = 0; !stop.stop_requested(); ++i) {
       EXPECT_TRUE(other.put(folder + "k", std::to_string(i)));
       std::this_thread::sleep_for(1ms);
     }
@@ -193,9 +191,8 @@ TEST_F(live_test, a_watch_misses_nothing_while_nodes_die) {
     ASSERT_EQ(events->changes.size(), 1U);
     if (events->changes[0].what != key_event::kind::put) break;
     ASSERT_EQ(events->changes[0].now.value.view(), std::to_string(i));
-    if (now_ms() > until) stop = true;
+    if (now_ms() > until) writer.request_stop();
   }
-  writer.join();
 }
 
 TEST_F(live_test, a_lock_has_one_holder_in_the_order_of_asking) {

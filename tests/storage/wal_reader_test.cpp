@@ -168,13 +168,12 @@ TEST_F(reading, names_file_and_offset_of_damage) {
 TEST_F(reading, runs_beside_a_writer_that_appends_truncates_and_compacts) {
   // Readers compare each entry with make_entry(): index and term determine the content, terms never decrease,
   // and indexes are consecutive. The writer continues until there were enough reads.
-  std::atomic<bool> stop{false};
   std::atomic<int> reads{0};
   auto map = log_.log->map();
-  auto work = [&](std::uint64_t seed) {
+  auto work = [&](const std::stop_token& stop, std::uint64_t seed) {
     std::mt19937_64 random{seed};
     log_reader r{disk_, map, small_options().record_bytes_max};
-    while (!stop) {
+    while (!stop.stop_requested()) {
       auto first = map->first();
       auto last = map->last();
       auto lo = first + (last < first ? 0 : random() % (last - first + 1));
@@ -195,26 +194,23 @@ TEST_F(reading, runs_beside_a_writer_that_appends_truncates_and_compacts) {
       ++reads;
     }
   };
-  std::thread one{work, 1};
-  std::thread two{work, 2};
+  std::jthread one{work, 1};
+  std::jthread two{work, 2};
   std::mt19937_64 random{9};
   auto term = term_t{1};
   for (int i = 0; i < 400 || (reads < 200 && i < 100000); ++i) {
-    auto& m = log_.now();
-    if (i % 7 == 0 && m.last() > m.snapshot.index + 1) {
+    if (auto& m = log_.now(); i % 7 == 0 && m.last() > m.snapshot.index + 1) {
       ++term;
       ASSERT_TRUE(log_.truncate_suffix(m.snapshot.index + 1 + random() % (m.last() - m.snapshot.index)));
     }
-    if (i % 20 == 0 && m.entries.size() > 120) {
+    if (auto& m = log_.now(); m.entries.size() > 120) {
       auto at = m.entries[60];
       ASSERT_TRUE(log_.save_snapshot({at.index, at.term, {}}, at.index - 10));
     }
     add(1 + random() % 12, random() % 800, term);
   }
-  stop = true;
-  one.join();
-  two.join();
   EXPECT_GE(reads, 200);
+  EXPECT_GT(map->first(), index_t{200}) << "the log was compacted several times";
 }
 
 } // namespace

@@ -2,7 +2,8 @@
 
 usage: sum_results.py <folder> <steps that broke> <test runs that failed>
 The folder holds ctest-*.xml, pytest-*.xml and node-*.xml (JUnit) and gtest-<preset>/<program>.xml. CTest knows a GoogleTest program as
-one test; its own file says how many cases it had. The reason of each skipped test is printed.
+one test; its own file says how many cases it had. The reason of each skipped test is printed, and the last lines of each
+program that failed.
 """
 
 import pathlib
@@ -32,6 +33,8 @@ def count_ctest(path, programs):
         broke = any(child.tag in ("failure", "error") for child in case) or case.get("status") == "fail"
         own = programs / f"{case.get('name')}.xml"
         cases = count(own) if own.exists() else (0, 0, 0)
+        if broke:
+            print(f"failed: {case.get('name')} in {path.stem}", *case.findtext("system-out", "").splitlines()[-20:], sep="\n  ")
         if case.find("skipped") is not None:
             print(f"skipped: {case.get('name')}: {(case.findtext('system-out') or '').strip()}")
             cases = (0, 0, 1)

@@ -1,5 +1,7 @@
 #include "formats/import/json_paths.hpp"
 
+#include "formats/json/parts.hpp"
+
 #include <algorithm>
 
 namespace troupe::importer {
@@ -77,7 +79,7 @@ std::optional<std::string_view> value_at(const std::vector<json_member>& members
 
 std::string cell_text_of(std::optional<std::string_view> json) {
   if (!json || json == "null") return {};
-  return json->starts_with('"') ? unescaped(*json) : std::string{*json};
+  return net::json_as_text(*json);
 }
 
 std::string largest_array_in(std::string_view object) {

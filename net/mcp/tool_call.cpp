@@ -178,7 +178,8 @@ error tool_call::failure_of(const http_response& answer) const {
   auto text = json_string_member(body, "detail").value_or("");
   const auto part = json_string_member(body, "part");
   if (part == "q" && text.starts_with("q:")) text.replace(0, 1, "query");
-  if (part == "vector") text = "these keys have no model that could embed the query; use the mode text";
+  // The route's own remedy follows a colon, and a tool cannot pass a vector.
+  if (part == "vector") text = text.substr(0, text.find(": pass ")) + "; use the mode text";
   if (part == "filter") text += filter_advice;
   if (answer.status == 410) text = "the cursor is too old; list again without it";
   if (answer.status == 412)

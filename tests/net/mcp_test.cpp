@@ -198,6 +198,16 @@ TEST(mcp, pages_are_bounded_and_go_on_where_they_end) {
   EXPECT_EQ(listed.output("/cursor"), "c");
 }
 
+TEST(mcp, an_error_about_the_query_vector_keeps_its_cause) {
+  const auto said = [](const std::string& detail) {
+    const auto refusal = answer(json::serialize(json::object{{"part", "vector"}, {"detail", detail}}), 400);
+    return play(call("search", R"({"query":"a","mode":"semantic"})"), {refusal}).tool_error();
+  };
+  EXPECT_EQ(said("it has no direction"), "it has no direction; use the mode text");
+  EXPECT_EQ(said("they come from clients: pass the query vector"),
+            "they come from clients; use the mode text");
+}
+
 TEST(mcp, the_parts_of_a_value_add_up_to_it) {
   std::string text;
   while (text.size() < 3 * tool_call::part_bytes_max)

@@ -74,7 +74,7 @@ def test_a_search_by_meaning_among_vectors_of_clients_gets_a_remedy_that_a_tool_
     manage(guarded, "PUT /v1/collections/photos", {"client_vectors": {"dimension": 2}}, None)
     search = {"name": "search", "arguments": {"collection": "photos", "query": "lake", "mode": "semantic"}}
     answer = manage(guarded, "POST /mcp", {**LIST, "method": "tools/call", "params": search})
-    assert "use the mode text" in answer["result"]["content"][0]["text"]
+    assert "come from clients; use the mode text" in answer["result"]["content"][0]["text"]
 
 
 def test_the_settings(make_cluster):

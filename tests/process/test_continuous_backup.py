@@ -172,6 +172,7 @@ def test_a_change_of_the_key_is_reported_until_all_nodes_have_it(start, target, 
                30, "both nodes say so")
     change(cluster.nodes[1])
     wait_archived(cluster)
+    cli.ok("backups", "flush")  # the full backup with the new key follows the log
     wait_until(lambda: backup_of(cluster)["problem"] is None, 30, "the report ends")
     assert cli("backups", "verify", str(target), "--key-file", str(new))[0] == NO
     assert len(spans(cli, target)) == 1

@@ -39,6 +39,14 @@ std::optional<search_result> problem_with_collection(const search_request& reque
   return std::nullopt;
 }
 
+void warn_of_unsearched(search_result& found, const search_request& request, const collection_table& table,
+                        const key_ranges& keys) {
+  for (const auto& row : table.rows())
+    if (const auto wrong = problem_with_collection(request, *row);
+        wrong && !keys.with_prefix(row->settings.prefix).empty())
+      return found.warnings.push_back("prefix: " + wrong->detail);
+}
+
 bool has_points_in(const collection_settings& settings, const std::string& field) {
   return field.empty() ? !settings.geo.empty() : std::ranges::count(settings.geo, field) > 0;
 }
@@ -178,6 +186,8 @@ search_result catalog::search(const search_request& request, const key_ranges* r
                                            found.total == 0 && std::ranges::none_of(*listed, is_indexed))
       found.warnings.push_back("keys: none of them is in the index; the first is " +
                                quoted_key(listed->front()));
+    if (!request.prefix.empty() && found.code == search_outcome::ok && found.total == 0)
+      warn_of_unsearched(found, request, table_, keys_of(request, readable).value());
     return found;
   };
   if (is_plain(request) && !request.near && !request.box)

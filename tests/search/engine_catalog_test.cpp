@@ -331,6 +331,19 @@ TEST(catalog, several_collections_are_searched_by_meaning_without_a_text_index) 
   EXPECT_EQ(keys_of(s.answer(semantic_ask_of({1, 0}))), (keys{"a/0", "b/0"}));
 }
 
+TEST(catalog, a_prefix_without_hits_names_a_readable_collection_that_cannot_be_searched) {
+  store s;
+  s.add_collection("a", {.prefix = {}, .index = false}, {"{}"});
+  s.add_collection("b", {.prefix = {}, .embed = false}, {"{}"});
+  auto asked = semantic_ask_of({1, 0});
+  asked.prefix = "a/";
+  EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection a is not indexed"});
+  asked.prefix = "b";
+  EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection b has no vectors"});
+  const key_ranges others{{"bb"}};
+  EXPECT_EQ(s.index.search(asked, &others).warnings, keys{});
+}
+
 TEST(catalog, the_graphs_of_collections_are_saved_and_adopted) {
   store s;
   s.change("a", {{"a/"}});

@@ -223,8 +223,7 @@ void search_dispatcher::embed_and_run(const search_ptr& s) {
     ++number;
   if (number == search_count(all)) return queue(s);
   const auto& model = s->embedded_by.at(number);
-  if (!worker_for(embedders_, model))
-    return without_model(s, number, model_is_missing(model) + "; pass a vector, or retry later", 1'000);
+  if (!worker_for(embedders_, model)) return without_model(s, number, model_is_missing(model), 1'000);
   // Other models are not asked what they know.
   if (model.provider == embedding_provider::builtin) return queue(s, number);
   if (rights_for(s->asked)) embed(s, number, {});

@@ -1,5 +1,6 @@
 #include "net/mcp/tool_call.hpp"
 
+#include "command/limits.hpp"
 #include "formats/json/json.hpp"
 #include "formats/json/parts.hpp"
 #include "formats/json/writer.hpp"
@@ -91,6 +92,19 @@ std::string permissions_text(std::string_view caller) {
   return std::string{cut_utf8(text, 4 * tool_call::row_value_bytes_max)};
 }
 
+/// The detail of a problem, in the terms of the tools.
+std::string cause_in(std::string_view problem) {
+  auto text = json_string_member(problem, "detail").value_or("");
+  const auto part = json_string_member(problem, "part");
+  if (part == "q" && text.starts_with("q:")) text.replace(0, 1, "query");
+  // The route's own remedy follows a colon, and a tool cannot pass a vector.
+  return part == "vector" ? text.substr(0, text.find(": pass ")) : text;
+}
+
+bool is_index_behind(std::string_view problem) {
+  return json_string_member(problem, "type") == "urn:troupe:problem:index-behind";
+}
+
 http_request request_to(http_method method, const http_target& target, std::string_view type = {},
                         std::string body = {}) {
   http_request out;
@@ -123,7 +137,8 @@ result<http_request> tool_call::request() const {
 http_request tool_call::search_request() const {
   auto body = json_object([&](json_writer& out) {
     out.add("q", arguments_.text("query").value_or("")).add("syntax", "plain").add("mode", mode_);
-    out.add("limit", limit_).add("offset", offset_);
+    const std::uint64_t end = limits::search_results_max;
+    out.add("limit", offset_ < end ? std::min(limit_, end - offset_) : limit_).add("offset", offset_);
     if (mode_ != "text") out.add("vectors", "wait");
     if (tries_hybrid_) out.add("text_fallback", true);
     for (const std::string name : {"filter", "collection", "prefix", "sort", "select", "facets"})
@@ -161,10 +176,10 @@ std::optional<result<std::string>> tool_call::take(const http_response& answer) 
   }
   if (answer.status >= 300) {
     // Words alone do not help against an outage.
-    const bool may_help =
-        answer.status < 500 || json_string_member(body, "type") == "urn:troupe:problem:index-behind";
+    const bool may_help = answer.status < 500 || is_index_behind(body);
     if (!std::exchange(tries_hybrid_, false) || !may_help) return failure_of(answer);
     mode_ = "text";
+    fallback_ = "only words were searched: " + cause_in(body);
     return std::nullopt;
   }
   if (name_ == "search") return search_output(body);
@@ -175,11 +190,11 @@ std::optional<result<std::string>> tool_call::take(const http_response& answer) 
 
 error tool_call::failure_of(const http_response& answer) const {
   const auto body = answer.body.view();
-  auto text = json_string_member(body, "detail").value_or("");
+  auto text = cause_in(body);
   const auto part = json_string_member(body, "part");
-  if (part == "q" && text.starts_with("q:")) text.replace(0, 1, "query");
-  // The route's own remedy follows a colon, and a tool cannot pass a vector.
-  if (part == "vector") text = text.substr(0, text.find(": pass ")) + "; use the mode text";
+  if (part == "vector") text += "; use the mode text";
+  if (mode_ != "text" && is_index_behind(body))
+    text += "; the embedding model may be busy or unavailable, so retry later or use the mode text";
   if (part == "filter") text += filter_advice;
   if (answer.status == 410) text = "the cursor is too old; list again without it";
   if (answer.status == 412)
@@ -192,9 +207,12 @@ error tool_call::failure_of(const http_response& answer) const {
 result<std::string> tool_call::search_output(std::string_view answer) const {
   const auto total = parse_u64(json_member(answer, "total")).value_or(0);
   std::string wrong_filter;
+  std::vector<std::string> warnings;
+  if (!fallback_.empty()) warnings.push_back(fallback_);
   each_json_part(json_member(answer, "warnings"), [&](auto&, std::string_view warning) {
+    warnings.push_back(unescaped(warning));
     if (warning.starts_with("\"filter:"))
-      wrong_filter.append(wrong_filter.empty() ? "" : "; ") += unescaped(warning);
+      wrong_filter.append(wrong_filter.empty() ? "" : "; ") += warnings.back();
   });
   if (total == 0 && !wrong_filter.empty())
     return error{errc::invalid_argument, "nothing was found; " + wrong_filter.append(filter_advice)};
@@ -206,8 +224,12 @@ result<std::string> tool_call::search_output(std::string_view answer) const {
       add_listed_entry(row, hit, !arguments_.json("select").empty());
     });
     out.add("total", total).add("mode", json_member(answer, "text_fallback").empty() ? mode_ : "text");
-    copy_members(out, answer, {"facets", "facet_stats", "corrections", "warnings"});
-    if (page.count > 0 && offset_ + page.count < total) add_next_offset(out, offset_ + page.count);
+    copy_members(out, answer, {"facets", "facet_stats", "corrections"});
+    if (!warnings.empty()) out.add("warnings", warnings);
+    const auto next = offset_ + page.count;
+    if (page.count == 0 || next >= total) return;
+    if (next < limits::search_results_max) return add_next_offset(out, next);
+    out.add("more", "a search goes no further; narrow it, or use list");
   });
 }
 

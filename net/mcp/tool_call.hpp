@@ -38,7 +38,8 @@ private:
   std::uint64_t offset_ = arguments_.number("offset").value_or(0);
   /// No mode is given, and the search has not been refused as a hybrid one.
   bool tries_hybrid_ = arguments_.text("query") && !arguments_.text("mode") && !arguments_.text("sort");
-  std::string denial_; ///< of a request that was forbidden; the next one asks for the permissions
+  std::string denial_;   ///< of a request that was forbidden; the next one asks for the permissions
+  std::string fallback_; ///< why the hybrid search was refused
   std::string mode_ = arguments_.text("mode").value_or(tries_hybrid_ ? "hybrid" : "text");
 };
 

@@ -80,7 +80,8 @@ inline constexpr std::string_view mcp_tool_list = R"json([
  "outputSchema": {"type": "object", "properties": {"revision": {"type": "integer"}}}},
 
 {"name": "patch", "title": "Change fields of a key",
- "description": "Change some fields of a JSON value, and keep its expiry. An absent key is created.",
+ "description":
+   "Change fields of a JSON value, or create it. Unlike put, it keeps the expiry and a supplied vector.",
  "annotations": {"readOnlyHint": false, "destructiveHint": true, "openWorldHint": false},
  "inputSchema": {"type": "object", "additionalProperties": false, "required": ["key", "patch"],
   "properties": {

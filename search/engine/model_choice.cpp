@@ -42,7 +42,7 @@ model_choice choose_model(const search_request& request, std::span<const collect
         "the vectors of " + collection_phrase(others.front()) +
         (others.size() > 1 ? " and of " + std::to_string(others.size() - 1) + " more collections" : "") +
         " are not searched, because " +
-        (by_text ? "they come from clients and need \"vector\"" : "they are of another model");
+        (by_text ? "they come from clients, and the query is a text" : "they are of another model");
   return out;
 }
 

@@ -170,7 +170,23 @@ TEST(mcp, only_a_search_without_a_mode_falls_back_to_words) {
   const auto found = play(call("search", R"({"query":"a"})"), {refused, answer(R"({"hits":[],"total":0})")});
   EXPECT_THAT(found.asked.at(0).body, HasSubstr(R"("mode":"hybrid")"));
   EXPECT_EQ(found.output("/mode"), "text");
+  EXPECT_EQ(found.output("/warnings/0"), "only words were searched: no model");
   EXPECT_EQ(play(call("search", R"({"query":"a","mode":"hybrid"})"), {refused}).tool_error(), "no model");
+}
+
+TEST(mcp, a_search_that_waits_for_vectors_in_vain_gets_a_remedy) {
+  const auto late = answer(R"({"type":"urn:troupe:problem:index-behind","detail":"late"})", 504);
+  EXPECT_THAT(play(call("search", R"({"query":"a","mode":"semantic"})"), {late}).tool_error(),
+              HasSubstr("use the mode text"));
+  EXPECT_EQ(play(call("search", R"({"query":"a","mode":"text"})"), {late}).tool_error(), "late");
+}
+
+TEST(mcp, no_page_is_offered_beyond_the_limit_of_a_search) {
+  const auto last =
+      play(call("search", R"({"offset":9997})"), {answer(R"({"total":10200,"hits":)" + rows(3, 1) + "}")});
+  EXPECT_THAT(last.asked.at(0).body, HasSubstr(R"("limit":3,)"));
+  EXPECT_FALSE(last.output("").as_object().contains("next_offset"));
+  EXPECT_THAT(last.output("/more").as_string().c_str(), HasSubstr("narrow"));
 }
 
 TEST(mcp, an_outage_is_waited_for_once) {

@@ -154,6 +154,8 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
     add_hits(query, {distance(query.floats(), query.floats(), floats), equal}, k, among, certain);
   std::vector<vector_graph::neighbour> found;
   auto wanted = static_cast<std::size_t>(static_cast<double>(k) * per_doc);
+  // The walk goes by int8. Without spare candidates the last hits are often wrong, and pages overlap.
+  if (!effort.ef && !effort.estimates) wanted = std::max(wanted, k + k / 2);
   for (auto ef = std::max<std::size_t>(effort.ef.value_or(settings.ef), wanted);; ef *= 2) {
     // Expected number of comparisons until `ef` accepted vectors are found.
     if (static_cast<double>(ef) * settings.m / share > candidates) return false;

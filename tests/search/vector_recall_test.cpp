@@ -70,6 +70,25 @@ TEST_P(vector_recall, stays_high_with_updates_deletes_and_filters) {
   EXPECT_GE(recall(index, source, &most, 60), 0.95);
 }
 
+TEST_P(vector_recall, pages_beyond_ef_seldom_repeat_a_hit) {
+  vector_settings settings;
+  settings.dimension = 8;
+  settings.distance = GetParam();
+  settings.scan_below = 0;
+  vector_index index{settings};
+  clusters source{given_seed(), 1, settings.dimension};
+  for (doc_id d = 0; d < 3'000; ++d)
+    ASSERT_TRUE(index.put(d, source.draw()).has_value());
+  while (index.link_some(100)) {
+  }
+  int repeats = 0;
+  for (int i = 0; i < 100; ++i) {
+    const auto query = source.draw();
+    repeats += index.search(query, 100, nullptr)->back().doc != index.search(query, 110, nullptr)->at(99).doc;
+  }
+  EXPECT_LE(repeats, 5);
+}
+
 INSTANTIATE_TEST_SUITE_P(metrics, vector_recall,
                          testing::Values(vector_metric::cosine, vector_metric::inner_product,
                                          vector_metric::l2));

@@ -196,7 +196,8 @@ std::optional<search_result> search_dispatcher::choose_model(running_search& s, 
   const bool by_words = request.mode == search_mode::text;
   if ((request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors))
     return failed_search(search_outcome::no_index,
-                         "this index is disabled in [search] of this node's configuration file");
+                         std::string{by_words || options_.vectors ? "the text" : "the vector"} +
+                             " index is disabled in [search] of this node's configuration file");
   if (by_words) return std::nullopt;
   const auto choice = model_for(s.asked, number);
   const auto& model = *choice.model;

@@ -206,16 +206,16 @@ error tool_call::failure_of(const http_response& answer) const {
 
 result<std::string> tool_call::search_output(std::string_view answer) const {
   const auto total = parse_u64(json_member(answer, "total")).value_or(0);
-  std::string wrong_filter;
   std::vector<std::string> warnings;
   if (!fallback_.empty()) warnings.push_back(fallback_);
-  each_json_part(json_member(answer, "warnings"), [&](auto&, std::string_view warning) {
-    warnings.push_back(unescaped(warning));
-    if (warning.starts_with("\"filter:"))
-      wrong_filter.append(wrong_filter.empty() ? "" : "; ") += warnings.back();
-  });
-  if (total == 0 && !wrong_filter.empty())
-    return error{errc::invalid_argument, "nothing was found; " + wrong_filter.append(filter_advice)};
+  each_json_part(json_member(answer, "warnings"),
+                 [&](auto&, std::string_view warning) { warnings.push_back(unescaped(warning)); });
+  if (total == 0 && std::ranges::any_of(warnings, [](auto& one) { return one.starts_with("filter:"); })) {
+    std::string text = "nothing was found";
+    for (const auto& one : warnings)
+      text += "; " + one;
+    return error{errc::invalid_argument, text.append(filter_advice)};
+  }
   if (json_member(answer, "facets").size() > page_bytes_max)
     return error{errc::too_large, "the facets are too large; ask for fewer"};
   return json_object([&](json_writer& out) {

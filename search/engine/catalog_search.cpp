@@ -31,20 +31,25 @@ bool has_weights(const std::vector<std::string>& fields) {
   return std::ranges::any_of(fields, [](const auto& f) { return read_weighted_field(f).weight != 1; });
 }
 
-std::optional<search_result> problem_with_collection(const search_request& request, const collection& named) {
+std::optional<search_result> problem_with_collection(const collection& named, bool needs_vectors) {
   if (!named.settings.index)
     return bad_search("collection", "the collection " + named.name + " is not indexed");
-  if (request.mode == search_mode::semantic && !named.settings.embed)
+  if (needs_vectors && !named.settings.embed)
     return bad_search("mode", "the collection " + named.name + " has no vectors");
   return std::nullopt;
 }
 
 void warn_of_unsearched(search_result& found, const search_request& request, const collection_table& table,
-                        const key_ranges& keys) {
+                        const index_scope& scope, key_ranges keys) {
+  const std::string part = request.collection.empty() ? "prefix: " : "collection: ";
   for (const auto& row : table.rows())
-    if (const auto wrong = problem_with_collection(request, *row);
+    if (const auto wrong = problem_with_collection(*row, request.mode != search_mode::text);
         wrong && !keys.with_prefix(row->settings.prefix).empty())
-      return found.warnings.push_back("prefix: " + wrong->detail);
+      return found.warnings.push_back(part + wrong->detail);
+  for (const auto& prefix : scope.prefixes)
+    keys = keys.without_prefix(prefix);
+  if (!scope.prefixes.empty() && !keys.empty())
+    found.warnings.push_back(part + "[search] prefixes leaves out some of these keys");
 }
 
 bool has_points_in(const collection_settings& settings, const std::string& field) {
@@ -180,22 +185,26 @@ search_result catalog::search(const search_request& request, const key_ranges* r
     const auto& owner = owner_of(key).index;
     return owner && (!readable || readable->contains(key)) && owner->revision_of(key);
   };
+  const auto* named = table_.named(request.collection);
+  const bool lacks_vectors = named && !named->settings.embed && request.mode != search_mode::text;
   // A list with stray blanks or quotes would look like one without hits.
   const auto with_warning = [&](search_result found) {
     if (const auto& listed = request.keys; listed && !listed->empty() && found.code == search_outcome::ok &&
                                            found.total == 0 && std::ranges::none_of(*listed, is_indexed))
       found.warnings.push_back("keys: none of them is in the index; the first is " +
                                quoted_key(listed->front()));
-    if (!request.prefix.empty() && found.code == search_outcome::ok && found.total == 0)
-      warn_of_unsearched(found, request, table_, keys_of(request, readable).value());
+    if ((named || !request.prefix.empty()) && found.code == search_outcome::ok &&
+        (found.total == 0 || lacks_vectors))
+      warn_of_unsearched(found, request, table_, settings_.scope, keys_of(request, readable).value());
     return found;
   };
   if (is_plain(request) && !request.near && !request.box)
     return with_warning(rest_.index->search(request, readable, space));
   const auto keys = keys_of(request, readable);
   if (!keys) return unknown_collection(request);
-  if (const auto* named = table_.named(request.collection))
-    if (auto wrong = problem_with_collection(request, *named)) return *std::move(wrong);
+  if (named)
+    if (auto wrong = problem_with_collection(*named, request.mode == search_mode::semantic))
+      return *std::move(wrong);
   if (auto wrong = problem_with_places(request, table_, *keys)) return *std::move(wrong);
   auto choice = model_for(request, readable);
   if (choice.refusal) return *std::move(choice.refusal);

@@ -189,6 +189,12 @@ TEST(mcp, no_page_is_offered_beyond_the_limit_of_a_search) {
   EXPECT_THAT(last.output("/more").as_string().c_str(), HasSubstr("narrow"));
 }
 
+TEST(mcp, the_error_of_a_filter_has_the_other_warnings_too) {
+  const auto none = answer(R"({"hits":[],"total":0,"warnings":["filter: no t","prefix: not indexed"]})");
+  EXPECT_THAT(play(call("search", R"({"filter":"t=1"})"), {none}).tool_error(),
+              HasSubstr("filter: no t; prefix: not indexed"));
+}
+
 TEST(mcp, an_outage_is_waited_for_once) {
   EXPECT_EQ(play(call("search", R"({"query":"a"})"), {answer(R"({"detail":"no leader"})", 503)}).tool_error(),
             "no leader");

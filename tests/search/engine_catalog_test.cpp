@@ -342,6 +342,32 @@ TEST(catalog, a_prefix_without_hits_names_a_readable_collection_that_cannot_be_s
   EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection b has no vectors"});
   const key_ranges others{{"bb"}};
   EXPECT_EQ(s.index.search(asked, &others).warnings, keys{});
+  asked.mode = search_mode::hybrid;
+  asked.query = "tea";
+  EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection b has no vectors"});
+}
+
+TEST(catalog, a_hybrid_search_of_a_collection_without_vectors_has_a_warning) {
+  store s;
+  s.add_collection("b", {.prefix = {}, .embed = false}, {R"({"t":"tea"})"});
+  auto asked = semantic_ask_of({1, 0});
+  asked.mode = search_mode::hybrid;
+  asked.query = "tea";
+  asked.collection = "b";
+  const auto found = s.index.search(asked);
+  EXPECT_EQ(found.total, 1U);
+  EXPECT_EQ(found.warnings, keys{"collection: the collection b has no vectors"});
+}
+
+TEST(catalog, a_prefix_that_the_node_does_not_index_has_a_warning) {
+  auto settings = plain_settings(2);
+  settings.scope.prefixes = {"a/"};
+  const auto index = catalog::make(settings).value();
+  auto asked = text_ask_of("tea");
+  asked.prefix = "a/b";
+  EXPECT_EQ(index.search(asked).warnings, keys{});
+  asked.prefix = "b/";
+  EXPECT_EQ(index.search(asked).warnings, keys{"prefix: [search] prefixes leaves out some of these keys"});
 }
 
 TEST(catalog, the_graphs_of_collections_are_saved_and_adopted) {

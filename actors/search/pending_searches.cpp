@@ -20,7 +20,7 @@ revision_t index_progress::vectors_for(const search_request& request, const coll
   if (by_model.empty() || !collections.has_models()) return vectors;
   auto least = other_vectors;
   const auto count = [&](const collection* one) {
-    if (one && readable.with_prefix(one->settings.prefix).empty()) return;
+    if (one && (!one->settings.embeds() || readable.with_prefix(one->settings.prefix).empty())) return;
     const auto* own = one && one->settings.model ? &*one->settings.model : nullptr;
     const auto found = by_model.find(own ? own->alias : "");
     if (found != by_model.end() && !(own && own->clients_make_vectors()))

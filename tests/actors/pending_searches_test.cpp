@@ -72,6 +72,21 @@ TEST_F(pending_searches_test, deadlines_empty_it) {
   EXPECT_EQ(pending.size(), 1u);
 }
 
+TEST_F(pending_searches_test, a_collection_without_vectors_waits_for_no_model) {
+  collection_listing all;
+  all.collections = {{"a", {.prefix = "a/", .embed = false}}, {"b", {"b/"}}, {"c", {"c/"}}};
+  all.collections[2].settings.model.emplace();
+  const auto table = collection_table::of_listing(all);
+  auto now = at(9, 9, 2);
+  now.by_model[""] = now.vectors;
+  now.other_vectors = now.indexed;
+  auto asked = words("w");
+  asked.collection = "a";
+  EXPECT_EQ(now.vectors_for(asked, table, key_ranges{{""}}), now.indexed);
+  asked.collection = "b";
+  EXPECT_EQ(now.vectors_for(asked, table, key_ranges{{""}}), now.vectors);
+}
+
 TEST(not_yet, says_how_far_each_index_is) {
   auto r = not_yet({true, index_t{9}, revision_t{7}, revision_t{5}});
   EXPECT_EQ(r.code, search_outcome::not_yet);

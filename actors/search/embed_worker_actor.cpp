@@ -29,7 +29,7 @@ std::optional<embedded_texts> without_model(const embed_worker_state& s, const e
   for (const auto& one : s.recent)
     if (now < one.expiry_ms && one.text == key) return embedded_texts{{one.attempt}, {}};
   if (now >= s.retry_ms) return std::nullopt;
-  auto out = all_unavailable(asked.texts.size(), s.outage);
+  auto out = all_unavailable(asked.texts.size(), search::without_quote(s.outage));
   out.retry_after_ms = std::max<std::int64_t>(0, s.wanted_ms - now);
   return out;
 }

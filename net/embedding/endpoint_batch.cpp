@@ -185,6 +185,7 @@ private:
       const auto now_ms = options_.now_ms();
       took_ms_ = now_ms - sent_ms;
       if (reply.what == kind::limited) {
+        limited_ = reply.why;
         options_.pace->limited(terms_.role, now_ms, reply.retry_after_ms, reply.why);
         // A batch that needs more requests than a rate limit admits in a row must not start over each time.
         const bool again = attempt < options_.tries ||
@@ -207,7 +208,8 @@ private:
   }
 
   endpoint_reply paused() const {
-    const auto [until_ms, why] = options_.pace->pause_of(terms_.role);
+    auto [until_ms, why] = options_.pace->pause_of(terms_.role);
+    if (!is_stored()) why = limited_.empty() ? search::without_quote(why) : limited_;
     return {kind::limited,
             "requests pause after " + why,
             {},
@@ -242,6 +244,7 @@ private:
   bool begun_ = false;       ///< a request has got past the rate limit
   std::int64_t took_ms_ = 0; ///< of the last attempt
   std::string stopped_;      ///< why the rest is not sent
+  std::string limited_;      ///< the last rate limit that this batch has met itself
   search::embedded_batch out_;
 };
 

@@ -131,11 +131,11 @@ private:
     if (read) return out;
     const auto said = read_complaint(body);
     if (said.status != 0) return read_error(said.status, said);
-    return problem(reply_kind::unusable, read.error().detail + (said.has_data ? "" : ": " + quoted(said)));
+    return problem(reply_kind::unusable, read.error().detail + (said.has_data ? "" : quoted(said)));
   }
 
   std::string quoted(const endpoint_complaint& said) const {
-    return quoted_answer(said.message, secrets_of(key_, url_));
+    return search::quote_marker + quoted_answer(said.message, secrets_of(key_, url_));
   }
 
   endpoint_reply read_error(long status, const endpoint_complaint& said) const {
@@ -143,8 +143,8 @@ private:
     const auto seconds = std::min<double>(
         std::max(static_cast<double>(curl_.info<curl_off_t>(CURLINFO_RETRY_AFTER)), said.delay_seconds),
         http_embedder_retry_after_max.count());
-    auto out = problem(kind_of_status(status, seconds > 0),
-                       "status " + std::to_string(status) + ": " + quoted(said));
+    auto out =
+        problem(kind_of_status(status, seconds > 0), "status " + std::to_string(status) + quoted(said));
     if (out.what == reply_kind::limited) out.retry_after_ms = static_cast<std::int64_t>(seconds * 1'000);
     return out;
   }

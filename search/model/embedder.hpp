@@ -42,6 +42,13 @@ struct embedded_batch {
 /// A text that every model can embed. It shows whether an error is caused by the model or by another text.
 inline constexpr std::string_view probe_text = "hello";
 
+/// In an error, this precedes the response of a provider.
+inline constexpr const char* quote_marker = ", saying: ";
+/// For other callers: a response may repeat the text that was sent.
+inline std::string without_quote(const std::string& why) {
+  return why.substr(0, why.find(quote_marker));
+}
+
 /// A model with its state. Used by one thread at a time.
 class embedder {
 public:

@@ -50,6 +50,21 @@ TEST(embed_worker, a_model_that_fails_for_every_text_has_an_outage) {
   EXPECT_EQ(made.attempts.at(1).result, attempt_result::unavailable);
 }
 
+TEST(embed_worker, an_outage_does_not_quote_the_response_to_another_caller) {
+  stage s;
+  probe caller{s};
+  embed_worker_options o;
+  o.now_ms = [] { return 1; };
+  o.retry_after_ms = 1'000;
+  o.make = [] { return error{errc::unavailable, "status 403, saying: no salaries"}; };
+  const auto worker = s.spawn(embed_worker_behavior, o);
+  for (const auto* why : {"status 403, saying: no salaries", "status 403"}) {
+    caller.tell(worker, embed_texts{{"a"}});
+    s.run();
+    EXPECT_EQ(caller.last<embedded_texts>().attempts.at(0).why, why);
+  }
+}
+
 TEST(embed_worker, corrects_the_words_that_the_model_does_not_know) {
   stage s;
   probe caller{s};

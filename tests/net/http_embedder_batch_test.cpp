@@ -235,6 +235,13 @@ TEST_F(http_embedder_batch, one_refusal_neither_slows_nor_shrinks_for_long) {
   EXPECT_LT(s.requests().size(), 70U);
 }
 
+TEST_F(http_embedder_batch, a_pause_does_not_quote_the_response_to_another_caller) {
+  service s{{says_later(429, "3000")}};
+  const auto embedder = http_embedder::make(options(s)).value();
+  EXPECT_THAT(embedder->embed("a").error().detail, ::testing::EndsWith("later"));
+  EXPECT_THAT(embedder->embed("b").error().detail, ::testing::EndsWith("status 429"));
+}
+
 TEST_F(http_embedder_batch, a_new_key_ends_a_pause) {
   service s{{says_later(429, "86400"), gives_vectors(3)}};
   auto o = options(s);

@@ -64,7 +64,7 @@ TEST_F(http_embedder_test, gives_up_after_the_last_attempt) {
   const auto made = embed(s);
   ASSERT_FALSE(made);
   EXPECT_EQ(made.error().code, errc::unavailable);
-  EXPECT_THAT(made.error().detail, ::testing::HasSubstr("status 503: busy"));
+  EXPECT_THAT(made.error().detail, ::testing::HasSubstr("status 503, saying: busy"));
   EXPECT_EQ(s.requests().size(), 3U);
 }
 
@@ -184,7 +184,8 @@ TEST_F(http_embedder_test, an_error_is_one_line_without_secrets) {
   o.url += "?key=hidden";
   o.key = [] { return "secret"; };
   const auto why = (*http_embedder::make(o))->embed("a").error().detail;
-  EXPECT_THAT(why, ::testing::StartsWith(s.url() + "/v1/embeddings?***: status 401: wrong key  *** x"));
+  EXPECT_THAT(why,
+              ::testing::StartsWith(s.url() + "/v1/embeddings?***: status 401, saying: wrong key  *** x"));
   EXPECT_LT(why.size(), 300U);
 }
 

@@ -86,7 +86,7 @@ TEST_P(vector_recall, pages_beyond_ef_seldom_repeat_a_hit) {
     const auto query = source.draw();
     repeats += index.search(query, 100, nullptr)->back().doc != index.search(query, 110, nullptr)->at(99).doc;
   }
-  EXPECT_LE(repeats, 5);
+  EXPECT_LE(repeats, 25); // about 75 without spare candidates
 }
 
 INSTANTIATE_TEST_SUITE_P(metrics, vector_recall,

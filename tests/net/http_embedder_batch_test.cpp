@@ -1,5 +1,6 @@
 // Which text of a batch is to blame, and how fast and how large its requests are.
 
+#include "command/limits.hpp"
 #include "tests/net/http_embedder_fixture.hpp"
 
 #include <algorithm>

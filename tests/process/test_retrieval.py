@@ -117,7 +117,7 @@ def test_a_hybrid_search_falls_back_to_words_on_request(api, cli, endpoint, hang
     try:
         assert api("POST /v1/search", {**search, "timeout": "200ms"}, status=None).status in (503, 504)
         first = api("POST /v1/search", {**search, "text_fallback": True, "paged": True, "limit": 1}).json()
-        assert first["text_fallback"] and (hangs or "out of order" in first["warnings"][0])
+        assert first["text_fallback"] and (hangs or "status 503" in first["warnings"][0])
         second = api(f"GET /v1/search?cursor={first['cursor']}").json()
         assert keys(first) + keys(second) == ["docs/b", "docs/bc"] and second["text_fallback"]
         code, out, said = cli("search", "word", "--mode", "hybrid", "--text-fallback")

@@ -73,14 +73,14 @@ def test_the_leader_knows_who_is_behind(cluster):
     leader = cluster.leader()
     stopped, other = (node for node in cluster.nodes if node is not leader)
     assert not [name for name in other.metrics() if name.startswith("troupe_raft_follower")], "only a leader knows"
-    os.kill(stopped.process.pid, signal.SIGSTOP)
+    stopped.process.halt()
     try:
-        os.waitid(os.P_PID, stopped.process.pid, os.WSTOPPED)  # until then its threads may acknowledge a write
         for number in range(20):
             assert leader.request("PUT", f"/v1/kv/c{number}", "1").status == 201
         wait_until(lambda: leader.metrics()[LAG % stopped.id] >= 20, 20, "the stopped node is behind")
         wait_until(lambda: leader.metrics()[SILENCE % stopped.id] > 2, 20, "the stopped node is silent")
         now = leader.metrics()
+        assert now[LAG % stopped.id] >= 20
         assert now[SILENCE % other.id] < 2 and now[LAG % other.id] < 20
         assert SILENCE % leader.id not in now
     finally:

@@ -78,7 +78,8 @@ bool search_dispatcher::lacks_memory(const routed_search& s) const {
 
 bool search_dispatcher::model_has_changed(const running_search& s) const {
   if (std::ranges::all_of(s.embedded_by,
-                          [&](auto& one) { return *model_for(s.asked, one.first).model == one.second; }))
+                          [&](auto& one) { return *model_for(s.asked, one.first).model == one.second; }) &&
+      std::ranges::all_of(s.placeholders, [&](auto number) { return meets_no_vector(s.asked, number); }))
     return false;
   refuse_overload(s.asked, "the embedding model has just changed", 1'000);
   return true;
@@ -186,6 +187,11 @@ search::model_choice search_dispatcher::model_for(const routed_search& s, std::s
   return context_.index().model_for(search_at(s.request, number), rights ? &rights->read : &none);
 }
 
+bool search_dispatcher::meets_no_vector(const routed_search& s, std::size_t number) const {
+  const auto* rights = follower_.access().rights_of(s.caller);
+  return rights && context_.index().meets_no_vector(search_at(s.request, number), &rights->read);
+}
+
 std::optional<search_result> search_dispatcher::choose_model(running_search& s, std::size_t number) const {
   auto& request = search_at(s.asked.request, number);
   if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
@@ -214,6 +220,11 @@ std::optional<search_result> search_dispatcher::choose_model(running_search& s, 
     return bad_search("vector",
                       "the vectors of these keys come from clients: pass the query vector as \"vector\"");
   s.embedded_by[number] = model;
+  if (meets_no_vector(s.asked, number)) {
+    // Every vector gives the same answer, so the model need not see the query.
+    request.vector.assign(model.dimension, 1);
+    s.placeholders.insert(number);
+  }
   return std::nullopt;
 }
 

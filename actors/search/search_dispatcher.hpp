@@ -43,6 +43,7 @@ private:
   /// after embedding the query.
   std::optional<search_result> choose_model(running_search& s, std::size_t number) const;
   search::model_choice model_for(const routed_search& s, std::size_t number) const;
+  bool meets_no_vector(const routed_search& s, std::size_t number) const;
 
   /// Embeds the queries that have no vector, one after the other, and searches.
   void embed_and_run(const search_ptr& s);

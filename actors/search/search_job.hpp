@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <functional>
+#include <set>
 
 namespace troupe {
 
@@ -19,6 +20,7 @@ struct running_search {
   // By the number of a search.
   std::map<std::size_t, embedding_model> embedded_by = {};
   std::map<std::size_t, std::string> fallbacks = {}; ///< why it goes by words alone
+  std::set<std::size_t> placeholders = {};           ///< its vector is arbitrary, and must meet no other
 };
 
 struct search_job {

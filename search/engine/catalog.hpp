@@ -115,6 +115,8 @@ public:
   // catalog_vectors.cpp
   /// For a search by meaning. Valid until the catalog changes. Precondition: not changes_model_for().
   model_choice model_for(const search_request& request, const key_ranges* readable) const;
+  /// Whether the search stays within a readable collection without vectors, or names an unknown one.
+  bool meets_no_vector(const search_request& request, const key_ranges* readable) const;
   /// Whether it needs vectors of keys whose engine still has their former model or embedded fields.
   bool changes_model_for(const search_request& request, const key_ranges& readable) const;
   /// The mean of the key's vectors. errc::not_found, with the same words for a key that is not readable as

@@ -42,13 +42,20 @@ std::optional<search_result> problem_with_collection(const collection& named, bo
 void warn_of_unsearched(search_result& found, const search_request& request, const collection_table& table,
                         const index_scope& scope, key_ranges keys) {
   const std::string part = request.collection.empty() ? "prefix: " : "collection: ";
+  const auto is_searched = [&](const key_ranges& some) {
+    return !some.empty() && (!request.keys || std::ranges::any_of(*request.keys, [&](const auto& key) {
+      return some.contains(key);
+    }));
+  };
   for (const auto& row : table.rows())
     if (const auto wrong = problem_with_collection(*row, request.mode != search_mode::text);
-        wrong && !keys.with_prefix(row->settings.prefix).empty())
-      return found.warnings.push_back(part + wrong->detail);
+        wrong && is_searched(keys.with_prefix(row->settings.prefix))) {
+      found.warnings.push_back(part + wrong->detail);
+      break;
+    }
   for (const auto& prefix : scope.prefixes)
     keys = keys.without_prefix(prefix);
-  if (!scope.prefixes.empty() && !keys.empty())
+  if (found.total == 0 && !scope.prefixes.empty() && is_searched(keys))
     found.warnings.push_back(part + "[search] prefixes leaves out some of these keys");
 }
 
@@ -186,7 +193,8 @@ search_result catalog::search(const search_request& request, const key_ranges* r
     return owner && (!readable || readable->contains(key)) && owner->revision_of(key);
   };
   const auto* named = table_.named(request.collection);
-  const bool lacks_vectors = named && !named->settings.embed && request.mode != search_mode::text;
+  const bool lacks_vectors =
+      request.mode != search_mode::text && !table_.embeds(named ? named->settings.prefix : request.prefix);
   // A list with stray blanks or quotes would look like one without hits.
   const auto with_warning = [&](search_result found) {
     if (const auto& listed = request.keys; listed && !listed->empty() && found.code == search_outcome::ok &&

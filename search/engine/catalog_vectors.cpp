@@ -35,6 +35,16 @@ model_choice catalog::model_for(const search_request& request, const key_ranges*
   return choice;
 }
 
+bool catalog::meets_no_vector(const search_request& request, const key_ranges* readable) const {
+  if (request.collection.empty() && table_.embeds(request.prefix)) return false;
+  const auto keys = keys_of(request, readable);
+  if (!keys) return true;
+  // Until a rebuild ends, the old index has the vectors.
+  const auto has_vectors = [](const selected& one) { return !one.in->of || one.in->of->settings.embeds(); };
+  return !keys->empty() && !table_.embeds(keys->ranges().front().start) &&
+         std::ranges::none_of(select(*keys), has_vectors);
+}
+
 bool catalog::changes_model_for(const search_request& request, const key_ranges& readable) const {
   if (settled_ || (request.mode == search_mode::text && !request.include_vectors)) return false;
   const auto keys = keys_of(request, &readable).value_or(key_ranges{});

@@ -77,6 +77,17 @@ def test_the_embedder_sees_only_the_chosen_fields_and_no_secret(db, endpoint):
     assert found(db, "hunter2", collection="secrets") == ["secrets/0", "secrets/1"]
 
 
+def test_a_query_that_can_meet_no_vector_is_not_sent_to_the_embedder(db, endpoint):
+    db.put_collection("diary", embed=False)
+    db.set("diary/1", "confession")
+    for scope in ({"collection": "diary"}, {"prefix": "diary/"}):
+        assert found(db, "confession", mode="hybrid", **scope) == ["diary/1"]
+    for name, cause in (("diary", "has no vectors"), ("dairy", "no collection")):
+        with pytest.raises(BadSearch, match=cause):
+            db.search("confession", mode="semantic", collection=name)
+    assert "confession" not in endpoint.embedded()
+
+
 def test_every_write_is_found_during_rebuilds(db):
     db.put_collection("many", embed=False)
     db.bulk_set({f"many/{number}": {"text": f"running {number}"} for number in range(20_000)})

@@ -357,17 +357,43 @@ TEST(catalog, a_hybrid_search_of_a_collection_without_vectors_has_a_warning) {
   const auto found = s.index.search(asked);
   EXPECT_EQ(found.total, 1U);
   EXPECT_EQ(found.warnings, keys{"collection: the collection b has no vectors"});
+  asked.collection.clear();
+  asked.prefix = "b/";
+  EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection b has no vectors"});
 }
 
 TEST(catalog, a_prefix_that_the_node_does_not_index_has_a_warning) {
   auto settings = plain_settings(2);
   settings.scope.prefixes = {"a/"};
-  const auto index = catalog::make(settings).value();
+  store s{catalog::make(settings).value()};
+  const std::string left_out = "prefix: [search] prefixes leaves out some of these keys";
   auto asked = text_ask_of("tea");
   asked.prefix = "a/b";
-  EXPECT_EQ(index.search(asked).warnings, keys{});
+  EXPECT_EQ(s.answer(asked).warnings, keys{});
+  asked.prefix = "a";
+  EXPECT_EQ(s.answer(asked).warnings, keys{left_out});
+  s.put("a/1", R"({"t":"milk"})");
+  asked.keys = keys{"a/1"};
+  EXPECT_EQ(s.answer(asked).warnings, keys{});
+  s.add_collection("b", {.prefix = {}, .embed = false}, {});
+  asked = hybrid_ask_of("tea", {1, 0});
   asked.prefix = "b/";
-  EXPECT_EQ(index.search(asked).warnings, keys{"prefix: [search] prefixes leaves out some of these keys"});
+  EXPECT_EQ(s.answer(asked).warnings, (keys{"prefix: the collection b has no vectors", left_out}));
+}
+
+TEST(catalog, a_search_may_meet_vectors_until_a_rebuild_has_dropped_them) {
+  store s;
+  s.put("b/1", R"({"t":"tea"})");
+  auto asked = semantic_ask_of({});
+  asked.prefix = "b/";
+  s.change("b", {{.prefix = "b/", .embed = false}});
+  EXPECT_FALSE(s.index.meets_no_vector(asked, nullptr));
+  s.settle();
+  EXPECT_TRUE(s.index.meets_no_vector(asked, nullptr));
+  const key_ranges others{{"c"}};
+  EXPECT_FALSE(s.index.meets_no_vector(asked, &others));
+  s.change("b", {{"b/"}});
+  EXPECT_FALSE(s.index.meets_no_vector(asked, nullptr));
 }
 
 TEST(catalog, the_graphs_of_collections_are_saved_and_adopted) {

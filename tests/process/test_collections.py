@@ -88,6 +88,27 @@ def test_a_query_that_can_meet_no_vector_is_not_sent_to_the_embedder(db, endpoin
     assert "confession" not in endpoint.embedded()
 
 
+def test_a_query_that_was_not_embedded_never_meets_new_vectors(cluster, db, endpoint, monkeypatch):
+    db.put_collection("late", embed=False)
+    node = cluster.follower()
+
+    def wait_for_index():
+        ask(node, cluster.token, "POST /v1/search", {"q": "tea", "collection": "late"}, 200)
+
+    def enable_vectors(request):
+        if request.inputs == ["held"]:
+            db.put_collection("late", embed=True)
+            wait_for_index()
+
+    wait_for_index()
+    wait_until(lambda: ask(node, cluster.token, "GET /v1/collections/late", status=200)["ready"], 30, "it is built")
+    monkeypatch.setattr(endpoint, "decide", enable_vectors)
+    searches = [{"q": "held", "mode": "semantic"}, {"q": "tea", "mode": "hybrid", "collection": "late"}]
+    refusal = ask(node, cluster.token, "POST /v1/searches", {"searches": searches}, 503)
+    assert "has just changed" in refusal["detail"]
+    ask(node, cluster.token, "POST /v1/searches", {"searches": searches}, 200)
+
+
 def test_every_write_is_found_during_rebuilds(db):
     db.put_collection("many", embed=False)
     db.bulk_set({f"many/{number}": {"text": f"running {number}"} for number in range(20_000)})

@@ -202,8 +202,10 @@ std::optional<search_result> search_dispatcher::choose_model(running_search& s, 
   const bool by_words = request.mode == search_mode::text;
   if ((request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors))
     return failed_search(search_outcome::no_index,
-                         std::string{by_words || options_.vectors ? "the text" : "the vector"} +
-                             " index is disabled in [search] of this node's configuration file");
+                         std::string{by_words || options_.vectors
+                                         ? "the modes text and hybrid need the text index"
+                                         : "the modes semantic and hybrid need the vector index"} +
+                             ", which is disabled in [search] of this node's configuration file");
   if (by_words) return std::nullopt;
   const auto choice = model_for(s.asked, number);
   const auto& model = *choice.model;

@@ -193,7 +193,6 @@ error tool_call::failure_of(const http_response& answer) const {
   auto text = cause_in(body);
   const auto part = json_string_member(body, "part");
   if (part == "vector") text += "; use the mode text";
-  if (text.starts_with("the text index is disabled")) text += "; try the mode semantic";
   if (mode_ != "text" && is_index_behind(body))
     text += "; the embedding model may be busy or unavailable, so retry later or use the mode text";
   if (part == "filter") text += filter_advice;

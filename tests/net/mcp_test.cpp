@@ -174,11 +174,6 @@ TEST(mcp, only_a_search_without_a_mode_falls_back_to_words) {
   EXPECT_EQ(play(call("search", R"({"query":"a","mode":"hybrid"})"), {refused}).tool_error(), "no model");
 }
 
-TEST(mcp, a_search_without_the_text_index_gets_a_remedy) {
-  const auto off = answer(R"({"detail":"the text index is disabled"})", 400);
-  EXPECT_THAT(play(call("search", R"({"query":"a"})"), {off, off}).tool_error(), HasSubstr("mode semantic"));
-}
-
 TEST(mcp, a_search_that_waits_for_vectors_in_vain_gets_a_remedy) {
   const auto late = answer(R"({"type":"urn:troupe:problem:index-behind","detail":"late"})", 504);
   EXPECT_THAT(play(call("search", R"({"query":"a","mode":"semantic"})"), {late}).tool_error(),

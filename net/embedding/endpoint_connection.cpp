@@ -135,6 +135,7 @@ private:
   }
 
   std::string quoted(const endpoint_complaint& said) const {
+    if (said.message.empty()) return {};
     return search::quote_marker + quoted_answer(said.message, secrets_of(key_, url_));
   }
 

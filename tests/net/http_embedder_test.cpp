@@ -68,6 +68,11 @@ TEST_F(http_embedder_test, gives_up_after_the_last_attempt) {
   EXPECT_EQ(s.requests().size(), 3U);
 }
 
+TEST_F(http_embedder_test, an_empty_response_is_not_quoted) {
+  service s{{says(503, "")}};
+  EXPECT_THAT(embed(s).error().detail, ::testing::EndsWith("status 503"));
+}
+
 TEST_F(http_embedder_test, a_silent_service_is_unavailable) {
   service s{{hangs()}};
   auto o = options(s);

@@ -203,8 +203,8 @@ std::optional<search_result> search_dispatcher::choose_model(running_search& s, 
   if ((request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors))
     return failed_search(search_outcome::no_index,
                          std::string{by_words || options_.vectors
-                                         ? "the modes text and hybrid need the text index"
-                                         : "the modes semantic and hybrid need the vector index"} +
+                                         ? "matching by words, by a filter or by * needs the text index"
+                                         : "matching by meaning needs the vector index"} +
                              ", which is disabled in [search] of this node's configuration file");
   if (by_words) return std::nullopt;
   const auto choice = model_for(s.asked, number);

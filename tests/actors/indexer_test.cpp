@@ -281,8 +281,9 @@ TEST_F(indexer_test, what_is_switched_off_is_said) {
   start(o, false);
   EXPECT_EQ(search(words("a")).code, search_outcome::no_index);
   EXPECT_EQ(search(meaning("a")).code, search_outcome::no_index);
-  EXPECT_TRUE(search(words("a")).detail.starts_with("the modes text and hybrid need the text index"));
-  EXPECT_TRUE(search(meaning("a")).detail.starts_with("the modes semantic and hybrid need the vector index"));
+  EXPECT_TRUE(
+      search(words("a")).detail.starts_with("matching by words, by a filter or by * needs the text index"));
+  EXPECT_TRUE(search(meaning("a")).detail.starts_with("matching by meaning needs the vector index"));
 }
 
 TEST_F(indexer_test, without_a_model_there_is_no_meaning) {

@@ -206,9 +206,13 @@ problem check_one_of_several(const search_request& r, bool is_first) {
 
 } // namespace
 
+bool is_blank_or_star(std::string_view query) {
+  const auto text = ascii::trimmed(query);
+  return text.empty() || text == "*" || text == "*:*";
+}
+
 bool asks_for_all(const search_request& r) {
-  const auto text = ascii::trimmed(r.query);
-  if (!text.empty()) return text == "*" || text == "*:*";
+  if (!ascii::trimmed(r.query).empty()) return is_blank_or_star(r.query);
   return !r.filter.empty() || !r.facets.empty() || !r.sort.empty() || !r.prefix.empty() ||
          !r.collection.empty() || !r.distinct.empty() || r.near || r.box || r.keys;
 }

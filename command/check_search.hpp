@@ -16,6 +16,7 @@ std::optional<search_result> check_search(const search_request& r);
 /// Likewise, for what one of several searches must not have.
 std::optional<search_result> check_no_cursor(const search_request& r);
 
+bool is_blank_or_star(std::string_view query);
 /// Whether the query stands for all values: it is *, or blank beside a filter, facets, an order, a prefix, a
 /// collection or `distinct`.
 bool asks_for_all(const search_request& r);

@@ -1,5 +1,6 @@
 #include "net/mcp/tool_call.hpp"
 
+#include "command/check_search.hpp"
 #include "command/limits.hpp"
 #include "formats/json/json.hpp"
 #include "formats/json/parts.hpp"
@@ -195,7 +196,7 @@ error tool_call::failure_of(const http_response& answer) const {
   if (part == "vector") text += "; use the mode text";
   if (mode_ != "text" && is_index_behind(body))
     text += "; the embedding model may be busy or unavailable, so retry later or use the mode text";
-  if (part == "filter") text += filter_advice;
+  if (part == "filter" && !json_member(body, "position").empty()) text += filter_advice;
   if (answer.status == 410) text = "the cursor is too old; list again without it";
   if (answer.status == 412)
     text = arguments_.number("if_revision") == 0U
@@ -223,7 +224,9 @@ result<std::string> tool_call::search_output(std::string_view answer) const {
     page.add(out, "hits", json_member(answer, "hits"), [&](json_writer& row, std::string_view hit) {
       add_listed_entry(row, hit, !arguments_.json("select").empty());
     });
-    out.add("total", total).add("mode", json_member(answer, "text_fallback").empty() ? mode_ : "text");
+    const bool is_as_asked = json_member(answer, "text_fallback").empty() &&
+                             !is_blank_or_star(arguments_.text("query").value_or(""));
+    out.add("total", total).add("mode", is_as_asked ? mode_ : "text");
     copy_members(out, answer, {"facets", "facet_stats", "corrections"});
     if (!warnings.empty()) out.add("warnings", warnings);
     const auto next = offset_ + page.count;

@@ -195,6 +195,21 @@ TEST(mcp, the_error_of_a_filter_has_the_other_warnings_too) {
               HasSubstr("filter: no t; prefix: not indexed"));
 }
 
+TEST(mcp, only_a_syntax_error_gets_the_syntax_of_filters) {
+  const auto asked = call("search", R"({"filter":"t=1"})");
+  EXPECT_EQ(play(asked, {answer(R"({"part":"filter","detail":"no index"})", 400)}).tool_error(), "no index");
+  EXPECT_THAT(play(asked, {answer(R"({"part":"filter","position":[0,1]})", 400)}).tool_error(),
+              HasSubstr("A filter looks like"));
+}
+
+TEST(mcp, a_search_for_all_values_reports_no_ranking_by_meaning) {
+  const auto none = answer(R"({"hits":[],"total":0})");
+  for (const auto* arguments :
+       {R"({"query":"*"})", R"({"query":" ","prefix":"a"})", R"({"filter":"t=1","mode":"semantic"})"})
+    EXPECT_EQ(play(call("search", arguments), {none}).output("/mode"), "text") << arguments;
+  EXPECT_EQ(play(call("search", R"({"query":"a*"})"), {none}).output("/mode"), "hybrid");
+}
+
 TEST(mcp, an_outage_is_waited_for_once) {
   EXPECT_EQ(play(call("search", R"({"query":"a"})"), {answer(R"({"detail":"no leader"})", 503)}).tool_error(),
             "no leader");

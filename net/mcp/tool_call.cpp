@@ -121,7 +121,12 @@ http_request request_to(http_method method, const http_target& target, std::stri
 } // namespace
 
 tool_call::tool_call(std::string name, tool_arguments arguments)
-    : name_(std::move(name)), arguments_(std::move(arguments)) {}
+    : name_(std::move(name)), arguments_(std::move(arguments)) {
+  // Such a query has no meaning to rank by, so it must not wait for vectors.
+  if (is_blank_or_star(arguments_.text("query").value_or(""))) return;
+  tries_hybrid_ = !arguments_.text("mode") && !arguments_.text("sort");
+  mode_ = arguments_.text("mode").value_or(tries_hybrid_ ? "hybrid" : "text");
+}
 
 result<http_request> tool_call::request() const {
   if (!denial_.empty()) return request_to(http_method::get, {{"v1", "whoami"}, {}});
@@ -224,9 +229,7 @@ result<std::string> tool_call::search_output(std::string_view answer) const {
     page.add(out, "hits", json_member(answer, "hits"), [&](json_writer& row, std::string_view hit) {
       add_listed_entry(row, hit, !arguments_.json("select").empty());
     });
-    const bool is_as_asked = json_member(answer, "text_fallback").empty() &&
-                             !is_blank_or_star(arguments_.text("query").value_or(""));
-    out.add("total", total).add("mode", is_as_asked ? mode_ : "text");
+    out.add("total", total).add("mode", json_member(answer, "text_fallback").empty() ? mode_ : "text");
     copy_members(out, answer, {"facets", "facet_stats", "corrections"});
     if (!warnings.empty()) out.add("warnings", warnings);
     const auto next = offset_ + page.count;

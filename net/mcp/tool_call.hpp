@@ -37,10 +37,10 @@ private:
   std::uint64_t limit_ = arguments_.number("limit").value_or(0);
   std::uint64_t offset_ = arguments_.number("offset").value_or(0);
   /// No mode is given, and the search has not been refused as a hybrid one.
-  bool tries_hybrid_ = arguments_.text("query") && !arguments_.text("mode") && !arguments_.text("sort");
+  bool tries_hybrid_ = false;
   std::string denial_;   ///< of a request that was forbidden; the next one asks for the permissions
   std::string fallback_; ///< why the hybrid search was refused
-  std::string mode_ = arguments_.text("mode").value_or(tries_hybrid_ ? "hybrid" : "text");
+  std::string mode_ = "text";
 };
 
 } // namespace troupe::net

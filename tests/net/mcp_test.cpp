@@ -202,11 +202,14 @@ TEST(mcp, only_a_syntax_error_gets_the_syntax_of_filters) {
               HasSubstr("A filter looks like"));
 }
 
-TEST(mcp, a_search_for_all_values_reports_no_ranking_by_meaning) {
+TEST(mcp, a_search_for_all_values_needs_no_model) {
   const auto none = answer(R"({"hits":[],"total":0})");
   for (const auto* arguments :
-       {R"({"query":"*"})", R"({"query":" ","prefix":"a"})", R"({"filter":"t=1","mode":"semantic"})"})
-    EXPECT_EQ(play(call("search", arguments), {none}).output("/mode"), "text") << arguments;
+       {R"({"query":"*"})", R"({"query":" ","prefix":"a"})", R"({"filter":"t=1","mode":"semantic"})"}) {
+    const auto found = play(call("search", arguments), {none});
+    EXPECT_EQ(found.output("/mode"), "text") << arguments;
+    EXPECT_FALSE(json::parse(found.asked.at(0).body).as_object().contains("vectors")) << arguments;
+  }
   EXPECT_EQ(play(call("search", R"({"query":"a*"})"), {none}).output("/mode"), "hybrid");
 }
 

@@ -15,6 +15,7 @@ from .async_transport import AsyncTransport, each
 from .deadline import Deadline
 from .ends import Duration, duration, end_of
 from .errors import InvalidRequest, OtherCluster, TroupeError
+from .guesses import with_keyword_hints
 from .protocol import Item
 from .settings import settings_of
 from .transactions import Compare, Incr, Operation, Txn, TxnResult
@@ -43,6 +44,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
     Every method may raise InvalidRequest, Unavailable or ServerError, and a write also OutcomeUnknown.
     """
 
+    @with_keyword_hints
     def __init__(
         self,
         host: str = "localhost",
@@ -69,6 +71,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         """Closes the idle connections, and stops repeating releases that got no answer. The client stays usable."""
         await self._transport.close()
 
+    @with_keyword_hints
     async def set(
         self,
         key: Key,

@@ -11,6 +11,7 @@ from .async_lock import AsyncLock
 from .deadline import Deadline
 from .ends import Duration, lease_id
 from .errors import is_from_other_cluster
+from .guesses import with_keyword_hints
 from .leasing import LeaseStatus
 from .values import Key, named_key
 
@@ -58,6 +59,7 @@ class AsyncLeaseMethods(AsyncListingMethods):
             more = bool(page.get("more"))
         return found
 
+    @with_keyword_hints
     def lock(
         self, name: Key, *, ttl: Duration = 10, timeout: Optional[Duration] = None, value: Any = None
     ) -> AsyncLock:

@@ -9,10 +9,12 @@ from .async_client_base import AsyncClientBase
 from .async_watch import AsyncWatch
 from .changes import Changes
 from .ends import Duration
+from .guesses import with_keyword_hints
 from .values import Key
 
 
 class AsyncListingMethods(AsyncClientBase):
+    @with_keyword_hints
     def scan(
         self,
         prefix: Key = "",
@@ -85,6 +87,7 @@ class AsyncListingMethods(AsyncClientBase):
         """Returns the newest revision: that of the last write that was answered before, or a later one."""
         return protocol.revision_in(await self._transport.call(protocol.newest_revision()))
 
+    @with_keyword_hints
     def watch(
         self,
         prefix: Key = "",

@@ -9,6 +9,7 @@ from .async_client_base import AsyncClientBase
 from .collection import Collection, Keep, Rule
 from .ends import Duration
 from .errors import InvalidRequest, TroupeError
+from .guesses import with_keyword_hints
 from .retries import Memory, Request
 from .search import Facet, SearchResult
 from .search_options import Box, Near
@@ -18,6 +19,7 @@ from .where import WhereResult
 
 
 class AsyncSearchMethods(AsyncClientBase):
+    @with_keyword_hints
     async def search(
         self,
         q: Optional[str] = None,

@@ -15,6 +15,7 @@ from .transport import Transport
 from .deadline import Deadline
 from .ends import Duration, duration, end_of
 from .errors import InvalidRequest, OtherCluster, TroupeError
+from .guesses import with_keyword_hints
 from .protocol import Item
 from .settings import settings_of
 from .transactions import Compare, Incr, Operation, Txn, TxnResult
@@ -43,6 +44,7 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
     Every method may raise InvalidRequest, Unavailable or ServerError, and a write also OutcomeUnknown.
     """
 
+    @with_keyword_hints
     def __init__(
         self,
         host: str = "localhost",
@@ -69,6 +71,7 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         """Closes the idle connections, and stops repeating releases that got no answer. The client stays usable."""
         self._transport.close()
 
+    @with_keyword_hints
     def set(
         self,
         key: Key,

@@ -9,6 +9,7 @@ from .client_base import ClientBase
 from .collection import Collection, Keep, Rule
 from .ends import Duration
 from .errors import InvalidRequest, TroupeError
+from .guesses import with_keyword_hints
 from .retries import Memory, Request
 from .search import Facet, SearchResult
 from .search_options import Box, Near
@@ -18,6 +19,7 @@ from .where import WhereResult
 
 
 class SearchMethods(ClientBase):
+    @with_keyword_hints
     def search(
         self,
         q: Optional[str] = None,

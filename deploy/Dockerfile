@@ -2,7 +2,9 @@
 #   docker build --file deploy/Dockerfile --tag troupe .
 # This builds the packages in a first stage, which takes some minutes. To use packages that deploy/package has made:
 #   docker build --file deploy/Dockerfile --tag troupe --build-context packages=build/packages .
-# Without arguments a container is a single node: docker run --publish 127.0.0.1:8000:8000 --volume troupe:/var/lib/troupe troupe
+# Without arguments a container is a single node with the earlier model. Start a new one with all-MiniLM-L6-v2:
+#   docker run --publish 127.0.0.1:8000:8000 --volume troupe:/var/lib/troupe troupe \
+#     --config /usr/share/troupe/minilm.toml --host 0.0.0.0 --data-dir /var/lib/troupe/node
 
 FROM debian:12 AS build
 COPY . /source
@@ -24,6 +26,9 @@ RUN apt-get update && \
     apt-get install --yes --no-install-recommends /packages/*.deb ca-certificates openssl && \
     install --directory --owner=troupe --group=troupe --mode=1777 /certificates /var/lib/troupe && \
     rm -r /packages /var/lib/apt/lists/*
+# Without a configuration file a node uses the earlier model. With --config and this file it uses the better one.
+RUN printf '[embedding]\nprovider = "builtin"\nmodel_dir = "/usr/share/troupe/all-MiniLM-L6-v2"\n' \
+    > /usr/share/troupe/minilm.toml
 USER 10700
 WORKDIR /var/lib/troupe
 # For command lines that replace CMD (docs/operate/install.md, "In containers").

@@ -3,6 +3,7 @@ import { Memory } from "./attempts.js";
 import { backupIn, type BackupStatus, type ClusterStatus, Members } from "./cluster.js";
 import { Collections } from "./collections.js";
 import { InvalidRequest } from "./errors.js";
+import { refuseCallback } from "./guesses.js";
 import { camelCased } from "./json.js";
 import { Holdings, type Lease } from "./lease.js";
 import * as leases from "./leases.js";
@@ -70,7 +71,9 @@ export class Client extends Store {
   }
 
   /** What happens to the keys that begin with `prefix`, for `for await`. */
-  watch<T = unknown>(prefix: Key = "", options: WatchOptions = {}): Watch<T> {
+  watch<T = unknown>(prefix?: Key, options?: WatchOptions): Watch<T>;
+  watch<T = unknown>(prefix: Key = "", options: WatchOptions = {}, surplus?: unknown): Watch<T> {
+    refuseCallback("watch", prefix, options, surplus);
     return new Watch<T>(this.transport, prefix, options);
   }
 
@@ -121,8 +124,9 @@ export class Client extends Store {
   }
 
   /** A lease that renews itself until `release()`. Its keys are deleted then, or `ttl` after this program is cut off. */
-  async lease(ttl: Duration = "10s", { signal }: CallOptions = {}): Promise<Lease> {
-    const lease = await this.holdings.grant(ttl, { signal });
+  async lease(ttl: Duration = "10s", options: CallOptions = {}): Promise<Lease> {
+    refuseCallback("lease", ttl, options);
+    const lease = await this.holdings.grant(ttl, { signal: options.signal });
     this.origins.record(lease.id, lease.clusterId);
     return lease;
   }
@@ -179,7 +183,9 @@ export class Client extends Store {
   }
 
   /** Waits until nobody who asked before has the lock. At the `timeout` it throws `NotAcquired` or `Unavailable`. */
-  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+  lock(name: string, options?: LockOptions): Promise<Lock>;
+  async lock(name: string, options: LockOptions = {}, ...surplus: unknown[]): Promise<Lock> {
+    refuseCallback("lock", options, ...surplus);
     return acquire(this.holdings, prefixOf("lock", name), options);
   }
 
@@ -195,6 +201,7 @@ export class Client extends Store {
 
   /** A lock whose holder leads. `leader` returns its `value`, such as the address of this program. */
   async election(name: string, value: unknown, options: Omit<LockOptions, "value"> = {}): Promise<Lock> {
+    refuseCallback("election", value, options);
     return acquire(this.holdings, prefixOf("election", name), { ...options, value });
   }
 

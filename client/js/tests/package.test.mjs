@@ -87,6 +87,10 @@ describe("the package, in an empty project", LIMIT, () => {
         const texts: string[] = (await db.search("a")).hits.map((hit) => keyText(hit.key));
         // @ts-expect-error: no key
         await db.get(1);
+        // @ts-expect-error: Only withLock takes a callback.
+        await db.lock("a", {}, () => 1);
+        // @ts-expect-error: A watch takes no callback.
+        db.watch("a", {}, () => 1);
         return (await db.get<{ name: string }>("a"))?.name;
       }`;
     const files = ["typed.mts", "typed.cts"];

@@ -8,13 +8,14 @@ from support.cluster import Cluster
 from support.other_commit import run
 from support.programs import CHECKOUT
 
-from . import basic_data, indexed_data, tuned_data
+from . import agent_data, basic_data, indexed_data, tuned_data
 from .answers import send
 from .caller import Caller
 from .recording import OPENINGS, RELEASES, opened, replay, start_empty, troupe
 
 # Each has the feature LEVEL that it needs, its DIRECTORY in that of the release, write() and ask_everything().
-DATA_SETS = (basic_data, indexed_data, tuned_data)
+# It may have further settings for [storage] in STORAGE.
+DATA_SETS = (basic_data, indexed_data, tuned_data, agent_data)
 SETTINGS = {
     "storage": {"segment_bytes": "16KiB", "reserve_bytes": "128KiB", "snapshot_keep_entries": 0,
                 "history_keep_time": "365d"},
@@ -36,7 +37,8 @@ def write_data(data_set, build, folder):
     run(["c++", "-std=c++20", "-shared", "-fPIC", CHECKOUT / "tests/crash/shifted_clock.cpp", "-o", "clock.so"], folder)
     (folder / "shift").write_bytes(struct.pack("q", CLOCK_SHIFT_NS))
     future = {"LD_PRELOAD": str(folder / "clock.so"), "SHIFTED_CLOCK_FILE": str(folder / "shift")}
-    with Cluster(folder / "cluster", size=1, settings=SETTINGS, environment=future, build=build) as cluster:
+    settings = {**SETTINGS, "storage": SETTINGS["storage"] | getattr(data_set, "STORAGE", {})}
+    with Cluster(folder / "cluster", size=1, settings=settings, environment=future, build=build) as cluster:
         (node,) = cluster.nodes
         start_empty(cluster)
         tokens = {}
@@ -47,7 +49,7 @@ def write_data(data_set, build, folder):
             # Only after the directory was copied: a backup writes a snapshot, which would take in the second half.
             node.start().wait_ready()
             troupe(build, "--endpoints", f"127.0.0.1:{node.peer_port}", "backup", folder / "backup.snap")
-            (folder / "setup.json").write_text(json.dumps({"settings": SETTINGS, "tokens": tokens}))
+            (folder / "setup.json").write_text(json.dumps({"settings": settings, "tokens": tokens}))
             for name in ("backup.snap", "setup.json"):
                 archive.add(folder / name, name, filter=without_owner)
 

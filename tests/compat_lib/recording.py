@@ -3,8 +3,8 @@
   data.tar.xz    a data directory, a backup, and setup.json with the settings of the node and the tokens of its users
   OPENING.jsonl  for each of OPENINGS, requests and what the release answered, in their order
 
-These are of basic_data.py. The directories `indexed` (from 0.3.0 on) and `tuned` (from 0.4.0 on) have the same files
-for indexed_data.py and tuned_data.py.
+These are of basic_data.py. The directories `indexed` (from 0.3.0 on), `tuned` (from 0.4.0 on) and `agents` (from 0.5.0
+on) have the same files for indexed_data.py, tuned_data.py and agent_data.py.
 """
 
 import contextlib
@@ -47,8 +47,8 @@ def start_empty(cluster):
 
 
 @contextlib.contextmanager
-def opened(release, opening, folder, build=None):
-    """A function that sends a request to a node of `build` that has the data of the release.
+def started(release, opening, folder, build=None):
+    """Yields a node of `build` that has the data of the release, and the tokens of its users.
 
     The node's log is cluster/n1.log in `folder`.
     """
@@ -69,7 +69,14 @@ def opened(release, opening, folder, build=None):
         else:
             start_empty(cluster)
             troupe(build, "--endpoints", peer, "restore", folder / "backup.snap")
-        yield lambda request: send(node.http_port, request, setup["tokens"])
+        yield node, setup["tokens"]
+
+
+@contextlib.contextmanager
+def opened(release, opening, folder, build=None):
+    """Yields a function that sends a request to the node of started()."""
+    with started(release, opening, folder, build) as (node, tokens):
+        yield lambda request: send(node.http_port, request, tokens)
 
 
 def exchanges(release, opening):

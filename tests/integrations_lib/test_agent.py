@@ -1,4 +1,4 @@
-"""An agent remembers across a killed leader and a restart of its own process."""
+"""An agent remembers across a killed leader, a restart of its own process, and an upgrade."""
 
 import contextlib
 import select
@@ -8,6 +8,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from compat_lib.agent_data import DIRECTORY, HALVES
+from compat_lib.recording import OPENINGS, RELEASES, started
 from support.cluster import Cluster
 from support.programs import MODEL_DIR
 
@@ -59,3 +61,12 @@ def test_an_agent_remembers(tmp_path: Path, kind: str) -> None:
             # The control: the memory is in the cluster, and nowhere else.
             db.delete_range(all=True)
             assert [say(f"one: {text}") for text in ("history", "recall my pet", "consult limescale")] == [""] * 3
+
+
+@pytest.mark.parametrize("opening", OPENINGS)
+@pytest.mark.parametrize("recording", sorted(RELEASES.glob(f"*/{DIRECTORY}")), ids=lambda path: path.parent.name)
+def test_an_agent_resumes_the_threads_that_a_release_saved(tmp_path: Path, recording: Path, opening: str) -> None:
+    with started(recording, opening, tmp_path) as (node, _), agent(node.cluster, "blocking") as say:
+        for thread in HALVES:
+            assert say(f"{thread}: yes") == "a kettle: yes"
+            assert say(f"{thread}: history") == "order a kettle"

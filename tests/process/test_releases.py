@@ -28,10 +28,11 @@ def name_of(recording):
 
 
 def test_every_release_is_recorded():
-    assert {"0.2.0", "0.3.0", "0.4.0"} <= set(releases())
+    assert {"0.2.0", "0.3.0", "0.4.0", "0.5.0"} <= set(releases())
     oldest_first = list(reversed(releases()))
+    data_sets = ("", "/indexed", "/tuned", "/agents")
     assert set(map(name_of, RECORDINGS)) == {
-        one + data_set for since, data_set in enumerate(("", "/indexed", "/tuned")) for one in oldest_first[since:]}
+        one + data_set for since, data_set in enumerate(data_sets) for one in oldest_first[since:]}
 
 
 @pytest.mark.parametrize("opening", OPENINGS)

@@ -55,16 +55,25 @@ exit_code run_transfer(const maintenance_arguments& o) {
   return show_change(o, done->leader.name + " leads, in term " + std::to_string(done->term.value) + "\n");
 }
 
+/// Holds or releases the feature level, and returns a status that includes the change.
+result<cluster_status> set_hold(const cli_options& o, client& store, bool hold) {
+  if (const auto done = store.hold_level(hold); !done) return done.error();
+  auto status = status_of_leader(o, store);
+  if (status && status->level_held == hold) return status;
+  const auto why =
+      status ? "the node that answered lags, or somebody has changed it again" : status.error().detail;
+  return failure{failure_kind::outcome_unknown,
+                 std::string{"the feature level was "} + (hold ? "held" : "released") +
+                     ", but no status confirms that (" + why + "); run troupe upgrade"};
+}
+
 exit_code run_upgrade(const maintenance_arguments& o) {
-  auto status = status_of_leader(o);
+  client store{o.endpoints, o.client};
+  auto status = status_of_leader(o, store);
   if (!status) return say(o, status.error());
   const auto before = status->level;
-  if (o.hold_level) {
-    client store{o.endpoints, o.client};
-    if (auto done = store.hold_level(*o.hold_level); !done) return say(o, done.error());
-    status = status_of_leader(o);
-    if (!status) return say(o, status.error());
-  }
+  if (o.hold_level) status = set_hold(o, store, *o.hold_level);
+  if (!status) return say(o, status.error());
   if (o.hold_level == true && status->level > before)
     return say(o, {failure_kind::conflict, "the feature level rose to " + std::to_string(status->level) +
                                                " just before it was held: there is no way back"});

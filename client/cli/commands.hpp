@@ -37,6 +37,9 @@ result<node_id> node_of(const std::string& name);
 /// The cluster status as the leader reports it, or that of the connected node when the leader cannot be
 /// reached.
 result<cluster_status> status_of_leader(const cli_options& o);
+/// The same, beginning at the node of `first`. The feature level and its hold are at least as new as there,
+/// so they include a change that this node has acknowledged.
+result<cluster_status> status_of_leader(const cli_options& o, client& first);
 /// With `wait_ms` as the timeout. Fails within --timeout if there is no leader, which `what` needs.
 result<client_options> options_for_long_request(const cli_options& o, std::uint64_t wait_ms,
                                                 const std::string& what);

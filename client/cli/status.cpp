@@ -51,6 +51,23 @@ std::string address_of_leader(const cli_options& o, const cluster_status& status
   return usable ? leader->peer_address : std::string{};
 }
 
+/// Goes from the status of any node to that of the leader, which knows more, in particular the durable index
+/// of each member.
+cluster_status find_leader(const cli_options& o, cluster_status status) {
+  std::string tried;
+  const auto follow = [&] {
+    const auto address = address_of_leader(o, status);
+    if (is_from_leader(status) || address.empty() || std::exchange(tried, address) == address) return;
+    if (auto better = ask_only(address, o)) status = *std::move(better);
+  };
+  follow();
+  // The node may know no leader, or not its address, or one that cannot be reached from here.
+  if (is_from_leader(status) || o.endpoints.size() < 2) return status;
+  status = best_of_endpoints(o, std::move(status));
+  follow();
+  return status;
+}
+
 } // namespace
 
 std::vector<result<cluster_status>> status_of_each(const cli_options& o) {
@@ -65,22 +82,21 @@ std::vector<result<cluster_status>> status_of_each(const cli_options& o) {
   return answers;
 }
 
-result<cluster_status> status_of_leader(const cli_options& o) {
-  auto status = client{o.endpoints, o.client}.status();
-  if (!status) return status;
-  // The leader knows more, in particular the durable index of each member.
-  std::string tried;
-  const auto follow = [&] {
-    const auto address = address_of_leader(o, *status);
-    if (is_from_leader(*status) || address.empty() || std::exchange(tried, address) == address) return;
-    if (auto better = ask_only(address, o)) status = std::move(better);
-  };
-  follow();
-  // The node may know no leader, or not its address, or one that cannot be reached from here.
-  if (is_from_leader(*status) || o.endpoints.size() < 2) return status;
-  status = best_of_endpoints(o, *std::move(status));
-  follow();
+result<cluster_status> status_of_leader(const cli_options& o, client& first) {
+  const auto own = first.status();
+  if (!own) return own.error();
+  auto status = find_leader(o, *own);
+  // A node applies an entry only when its own disk has synced it, so the leader can be behind the followers.
+  if (own->cluster == status.cluster && own->applied > status.applied) {
+    status.level = std::max(status.level, own->level);
+    status.level_held = own->level_held;
+  }
   return status;
+}
+
+result<cluster_status> status_of_leader(const cli_options& o) {
+  client first{o.endpoints, o.client};
+  return status_of_leader(o, first);
 }
 
 result<client_options> options_for_long_request(const cli_options& o, std::uint64_t wait_ms,

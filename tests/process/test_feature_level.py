@@ -5,8 +5,10 @@ import time
 
 import pytest
 from support.access import ask
+from support.cli import Cli
 from support.cluster import program
 from support.deadline import wait_until
+from support.preload import slow_sync
 
 
 def troupe(cluster, *words):
@@ -32,6 +34,19 @@ def test_a_new_cluster_rises_to_the_newest_level_and_can_be_held(make_cluster):
 
     wait_until(lambda: f"\ntroupe_feature_level {newest}\n" in metrics(), 10, "the level among the metrics")
     assert f'troupe_build_info{{version="{node.status()["version"]}"}} 1' in metrics()
+
+
+def test_a_hold_is_shown_although_the_leader_has_not_applied_it(make_cluster, tmp_path):
+    cluster = make_cluster()
+    for node in cluster.nodes:
+        node.start(environment=slow_sync(tmp_path / node.id))
+    for node in cluster.nodes:
+        node.wait_ready()
+    leader, cli = cluster.leader(), Cli([f"127.0.0.1:{cluster.follower().peer_port}"])
+    (tmp_path / leader.id).write_text("60000")  # The followers are a majority without this disk.
+    assert b", held" in cli.ok("upgrade", "--hold")
+    assert b", held" in cli.ok("upgrade")
+    assert not leader.status()["feature_level_held"]
 
 
 @pytest.mark.parametrize("size", [1, 1, 1, 3, 3])

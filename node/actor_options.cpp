@@ -59,6 +59,8 @@ raft_options options_of_raft(node_parts& p) {
   o.models.clear();
   for (const auto& one : p.search.models)
     o.models.push_back(one.embedder.model);
+  const auto& embedder = p.search.models.front().embedder;
+  o.model_needs_empty_cluster = embedder.only_for_new_cluster && !embedder.cluster_is_new;
   o.expiry_delay_ms = o.core.log_time_step_ms;
   o.join = c.join;
   o.form_or_join = c.form_or_join;

@@ -2,6 +2,7 @@
 
 #include "base/bundle.hpp"
 #include "base/process.hpp"
+#include "formats/json/text.hpp"
 #include "search/model/bert_model.hpp"
 #include "search/model/use_model.hpp"
 
@@ -98,6 +99,27 @@ result<void> choose_installed_model(config::node_config& config, bool has_file) 
     e.bundled = is_bundled();
   }
   return {};
+}
+
+std::string how_to_get_a_model(const config::node_config& config) {
+  if (config.embedding.provider != embedding_provider::none && !config.embedding.bundled)
+    return "; this node's configuration names one, but the leader decides: give every node the same "
+           "[embedding]";
+  const auto programs = program_folder();
+  if (!programs) return "; see docs/guides/semantic-search.md";
+  // The programs of a checkout are in build/PRESET/bin, and deploy/fetch-model writes to build/model.
+  const auto prefix = programs->parent_path();
+  const bool in_checkout = is_there(prefix / "CMakeCache.txt");
+  const auto model =
+      (in_checkout ? prefix.parent_path() / "model" : prefix / "share/troupe") / search::minilm_name;
+  std::string text = "; to turn on the built-in model, ";
+  if (!is_there(model)) text += in_checkout ? "run deploy/fetch-model, " : "install troupe-model-minilm, ";
+  text += config.source.empty()
+              ? "save these lines as model.toml, and restart every node with --config model.toml"
+              : "put these lines into the configuration file, and restart every node";
+  text += ":\n[embedding]\nprovider = \"builtin\"\nmodel_dir = ";
+  net::append_json_text(text, model.string()); // TOML has the escapes of JSON.
+  return text;
 }
 
 } // namespace troupe

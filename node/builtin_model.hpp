@@ -27,4 +27,7 @@ result<builtin_model> open_builtin_model(const config::embedding_settings& e);
 /// programs in PREFIX/bin.
 result<void> choose_installed_model(config::node_config& config, bool has_file);
 
+/// Tells a user how to give the cluster a model. The text ends the refusals of requests that need one.
+std::string how_to_get_a_model(const config::node_config& config);
+
 } // namespace troupe

@@ -202,6 +202,7 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.graph.ef_construction = static_cast<std::uint32_t>(s.hnsw_ef_construction);
   i.graph.ef = static_cast<std::uint32_t>(s.hnsw_ef);
   i.model = out.models.front().embedder.model;
+  i.model_advice = out.models.front().embedder.model_advice = how_to_get_a_model(config);
   i.on_embeddings_retry = [models = out.models] {
     for (const auto& one : models)
       one.end_pauses();

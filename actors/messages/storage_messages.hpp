@@ -59,6 +59,7 @@ struct storage_facts {
   bool newest_may_delete = false;
   revision_t changes_kept_after;
   collection_table collections = {};
+  bool has_model = false; ///< The cluster has an embedding model.
 };
 
 /// Answers an apply_batch with the results of the entries that this process proposed, by proposal_id::number.

@@ -55,6 +55,7 @@ struct raft_options {
   std::uint64_t seed = 0; ///< of the core's randomness; different for every process
   std::int64_t tick_ms = 25;
   std::vector<embedding_model> models = {embedding_model{}}; ///< that of [embedding], and then the named ones
+  bool model_needs_empty_cluster = false; ///< The first of them is not given to a cluster that has data.
   /// Read only with core.lease_promise_us, once for each output of the core.
   std::function<std::int64_t()> lease_clock_us = boot_now_us;
   /// Read for comparisons, and with a continuous backup for each batch of entries that the leader commits.

@@ -17,6 +17,8 @@ namespace {
 constexpr std::uint32_t proposal_timeout_ms = 30'000;
 /// Bytes of vectors in one proposal; the rest of a batch is embedded again with the next batch.
 constexpr std::size_t proposal_bytes = 4 * 1024 * 1024;
+/// A new cluster leaves its first feature level within moments, and is not ready until it has its model.
+constexpr std::int64_t first_level_pause_ms = 50;
 
 raft_actor raft_of(embedder_pointer self) {
   return caf::actor_cast<raft_actor>(self->state.raft);
@@ -270,7 +272,8 @@ bool set_model(embedder_pointer self, const pending_values& p) {
   }
   if (s.options.model.has_text_settings() && p.level < levels::embedding_settings) {
     say_level_is_missing(s, p.level);
-    pause(self);
+    s.resume_ms = s.now_ms + (p.level == feature_level_first ? first_level_pause_ms : s.options.pause_ms);
+    await_tick(self);
     return true;
   }
   if (now.model.provider == embedding_provider::none)

@@ -53,6 +53,7 @@ struct embedder_options {
       [](std::uint64_t, std::uint64_t, double) {};
   std::vector<model_worker> write_workers =
       {}; ///< for writes that wait for their vectors; the embedder adds its own
+  std::string model_advice = {}; ///< It ends the refusal of a write that lacks a model.
 };
 
 struct embedder_state {

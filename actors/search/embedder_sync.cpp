@@ -202,7 +202,8 @@ void share_out(embedder_pointer self, const shared_write& w) {
   if (!has_model)
     return refuse(self, w, refusal_kind::invalid,
                   "this cluster does not compute embeddings for these keys ([embedding] provider, or the "
-                  "model of their collection)");
+                  "model of their collection)" +
+                      (o.model.provider == embedding_provider::none ? o.model_advice : ""));
   if (count > o.sync_texts_max)
     return refuse(self, w, refusal_kind::invalid,
                   describe_excess("the write", count, o.sync_texts_max, "values to embed") + "; split it");

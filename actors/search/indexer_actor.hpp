@@ -38,6 +38,7 @@ struct indexer_options {
   /// The model of the worker that embeds queries. Queries are embedded only while it is the cluster's model.
   embedding_model model;
   std::vector<model_worker> named_models = {}; ///< likewise, for collections
+  std::string model_advice = {};               ///< It ends the refusal of a search that lacks a model.
   std::uint64_t seed = 1;                      ///< of the graph; also the incarnation in cursors
   std::size_t pull_bytes = 256 * 1024;         ///< of changes in one portion
   file_system* files = nullptr;                ///< null: no index is saved

@@ -217,7 +217,8 @@ std::optional<search_result> search_dispatcher::choose_model(running_search& s, 
   if (choice.refusal) return choice.refusal;
   if (model.provider == embedding_provider::none)
     return failed_search(search_outcome::no_index,
-                         "this cluster has no embedding model ([embedding] provider)");
+                         "this cluster has no embedding model ([embedding] provider)" +
+                             options_.model_advice);
   if (model.clients_make_vectors())
     return bad_search("vector",
                       "the vectors of these keys come from clients: pass the query vector as \"vector\"");

@@ -371,6 +371,7 @@ storage_facts facts_of(const storage::state_machine& m) {
   facts.collections = m.collections();
   facts.newest_may_delete = m.newest_may_delete();
   facts.changes_kept_after = m.changes_kept_after();
+  facts.has_model = m.embedding().model.provider != embedding_provider::none;
   return facts;
 }
 

@@ -27,6 +27,12 @@ namespace {
 result<bool> takes_vectors(const cli_options& o, client& to, const embedding_model& model) {
   if (model.provider != embedding_provider::client) return false;
   auto status = to.status();
+  if (status && status->search.model != model.name) {
+    // A node that has just started may not know the model yet. It does when it has listed the collections.
+    if (const auto listed = to.collections(); !listed && listed.error().kind != failure_kind::conflict)
+      return listed.error();
+    status = to.status();
+  }
   if (!status) return status.error();
   if (status->search.model == model.name) return true;
   report(o, "note",

@@ -16,13 +16,14 @@ result<void> vector_check::check(const transaction& write) {
 result<void> vector_check::check_one(put_embedding_operation embedding) {
   embedding.key.insert(0, prefix_);
   if (!model_) {
+    // The listing comes first, because it waits until the node knows the model.
+    if (const auto listed = store_.collections()) collections_ = collection_table::of_listing(*listed);
     // A writer may lack the permission to read the status. Other failures meet the write, too.
     const auto status = store_.status();
     model_.emplace();
     if (const auto* s = status ? &status->search : nullptr; s && s->client_dimension != 0)
       model_ = {embedding_provider::client, s->model, s->client_dimension,
                 s->by_direction ? vector_metric::cosine : vector_metric::l2};
-    if (const auto listed = store_.collections()) collections_ = collection_table::of_listing(*listed);
   }
   const auto fits = check_vectors(embedding, collections_.model_of(embedding.key, *model_));
   if (fits) return {};

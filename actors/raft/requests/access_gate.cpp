@@ -136,7 +136,8 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
     return false;
   }
   auto why = check(r);
-  const bool too_early = joins_ && shows_keys(r) && r.from.caller != member_caller;
+  const bool too_early =
+      (joins_ && shows_keys(r) && r.from.caller != member_caller) || model_.is_awaited_by(r);
   if (!why && !too_early && !above_level && !needs_newest_table(r) && !unfit_vectors(ctx_, r)) return true;
   // Unless access control can be turned off, a newer table would not help a request without credentials. The
   // only token that does not look like one came with the entry that turned it on.
@@ -205,7 +206,7 @@ bool access_gate::advance() {
   if (waiting_.empty()) return false;
   ask_read_index();
   const auto decided = std::erase_if(waiting_, [this](auto& w) {
-    const bool ready = w.index && *w.index <= ctx_.facts.applied;
+    const bool ready = w.index && *w.index <= ctx_.facts.applied && !model_.is_awaited_by(w.what);
     if (ready) decide(w);
     return ready;
   });
@@ -223,13 +224,17 @@ std::optional<refusal> access_gate::denial_without_leader(waiting_request& w) co
 }
 
 void access_gate::refuse_overdue() {
+  model_.time_passed();
   std::erase_if(waiting_, [this](auto& w) {
     if (auto why = denial_without_leader(w)) {
       deny(ctx_, w.what, w.caller, *std::move(why));
       return true;
     }
     if (!w.due.passed(ctx_.now_ms)) return false;
-    ctx_.answers.refuse(w.caller, w.what.id, ctx_.has_leader() ? not_caught_up() : no_leader_known(ctx_));
+    auto why = ctx_.has_leader() ? not_caught_up() : no_leader_known(ctx_);
+    if (w.index && *w.index <= ctx_.facts.applied && model_.is_awaited_by(w.what))
+      why.detail = "the leader has not given the cluster its embedding model yet";
+    ctx_.answers.refuse(w.caller, w.what.id, std::move(why));
     return true;
   });
 }

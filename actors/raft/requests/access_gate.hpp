@@ -8,9 +8,10 @@
 // the cluster is let in, only by a table that is as new as a linearizable read. Only in an outage, and for
 // local_options::without_leader, a denial by the node's own table stands.
 // A write with embed=sync waits likewise: the embedder must know every collection that forbids it. So does
-// a request that needs a higher feature level than this node has heard of.
+// a request that needs a higher feature level than this node has heard of, or the cluster's first model.
 
 #include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/requests/first_model.hpp"
 #include "actors/raft/requests/local_logins.hpp"
 
 #include <functional>
@@ -67,6 +68,7 @@ private:
   client_reads& reads_;
   pass_function pass_;
   local_logins local_;
+  first_model model_{ctx_};
   std::vector<waiting_request> waiting_;
   std::uint64_t rounds_ = 0;
   bool caught_up_ = false; ///< the table has been the newest at some time since the start

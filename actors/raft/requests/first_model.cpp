@@ -1,0 +1,33 @@
+#include "actors/raft/requests/first_model.hpp"
+
+#include "actors/raft/readiness.hpp"
+
+namespace troupe {
+
+void first_model::time_passed() {
+  if (!expected_ || !ctx_.has_leader()) return due_.reset();
+  if (!due_) due_ = ctx_.due_in(patience_ms);
+  expected_ = !due_->passed(ctx_.now_ms);
+}
+
+bool first_model::can_be_set() const {
+  if (ctx_.options.model_needs_empty_cluster && ctx_.facts.revision) return false;
+  const bool lacks_level =
+      ctx_.options.models.front().has_text_settings() && ctx_.cluster_level() < levels::embedding_settings;
+  return !(lacks_level && ctx_.core && level_is_kept_below(ctx_, levels::embedding_settings));
+}
+
+bool first_model::depends_on_model(const request& r) {
+  if (const auto* write = std::get_if<write_request>(&r.body))
+    return write->embed || write->checks != checked_vectors::none;
+  if (const auto* search = std::get_if<search_request>(&r.body)) {
+    const auto by_meaning = [](const search_request& one) { return one.mode != search_mode::text; };
+    // A stale search has to work without a leader.
+    return search->freshness == consistency::linearizable &&
+           (r.from.readiness_probe || by_meaning(*search) ||
+            std::ranges::any_of(search->further, by_meaning));
+  }
+  return std::holds_alternative<collections_request>(r.body);
+}
+
+} // namespace troupe

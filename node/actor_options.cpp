@@ -115,6 +115,7 @@ peer_identity_options options_of_peer_identity(node_parts& p) {
   for (auto& m : c.members)
     if (m.id) o.ids.emplace(m.peer.to_string(), *m.id);
   o.fresh_cluster = p.fresh_cluster;
+  o.restart = p.restart;
   o.rebuilt = !p.data.recoveries.empty();
   o.join = c.join;
   o.form_or_join = c.form_or_join;

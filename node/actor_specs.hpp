@@ -7,6 +7,7 @@
 #include "actors/cluster/link_manager_actor.hpp"
 #include "actors/cluster/peer_identity_actor.hpp"
 #include "actors/cluster/peer_link_actor.hpp"
+#include "actors/cluster/start_advice.hpp"
 #include "actors/raft/raft_actor.hpp"
 #include "actors/storage/value_reader_actor.hpp"
 #include "actors/supervisor_actor.hpp"
@@ -72,6 +73,7 @@ struct node_parts {
   std::shared_ptr<std::atomic<std::int64_t>> uploads_end_ms; ///< steady time; cancels requests to the archive
   std::shared_ptr<liveness> alive;
   std::string address_problem; ///< as in cluster_status
+  restart_commands restart = {};
 
   std::vector<value_reader> readers = {};
   raft_workers workers = {};

@@ -160,5 +160,5 @@ int main(int argc, char** argv) {
   fit_quota_to_disk(*config);
   troupe::notice_other_stores(*config);
   if (check_only) return static_cast<int>(check(*config));
-  return static_cast<int>(troupe::run_node(*config, argv[0]));
+  return static_cast<int>(troupe::run_node(*config, {argv, argv + argc}));
 }

@@ -21,6 +21,7 @@
 #include "node/main_thread.hpp"
 #include "node/process_memory.hpp"
 #include "node/process_metrics.hpp"
+#include "node/restart_commands.hpp"
 
 #include <prometheus/registry.h>
 #include <spdlog/spdlog.h>
@@ -253,7 +254,7 @@ result<std::optional<backup::archive_access>> open_backup_target(const config::n
   return std::optional{*std::move(opened)};
 }
 
-exit_code run_node(const config::node_config& config, const char* program) {
+exit_code run_node(const config::node_config& config, const std::vector<std::string>& arguments) {
   auto log = open_log(config.log);
   if (!log) return report({exit_code::refused, log.error().detail});
   log_start(config);
@@ -333,7 +334,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                               .uploads_end_ms = uploads_end_ms,
                                               .alive = alive,
                                               .address_problem = warn_of_loopback_names(config)});
-  run_actors(std::move(parts), program, **log, tls.certificates);
+  parts->restart = restart_commands_of(config, arguments);
+  run_actors(std::move(parts), arguments.front().c_str(), **log, tls.certificates);
 }
 
 } // namespace troupe

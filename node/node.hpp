@@ -18,8 +18,8 @@ void prepare_signals();
 
 /// Runs until SIGTERM, SIGINT or a failure; SIGHUP opens the log file anew. If the node cannot start or has
 /// to stop, prints the reason in one line on standard error. Call once, from main, before any other thread
-/// exists: signals are blocked for all threads that this function starts.
-exit_code run_node(const config::node_config& config, const char* program);
+/// exists: signals are blocked for all threads that this function starts. `arguments` are those of main.
+exit_code run_node(const config::node_config& config, const std::vector<std::string>& arguments);
 
 /// Reads the key and the credentials of [backup], but sends no request. Nothing without a target.
 result<std::optional<backup::archive_access>> open_backup_target(const config::node_config& config,

@@ -56,8 +56,10 @@ result<storage::node_identity> identify(file_system& files, const storage::data_
   if (!found) return found.error();
   if (*found) {
     if ((*found)->node != options.self)
-      return error{errc::foreign, folder.path() + " belongs to node " + (*found)->node.name +
-                                      ", this is node " + options.self.name};
+      return error{errc::foreign,
+                   folder.path() + " belongs to node " + (*found)->node.name + ", this is node " +
+                       options.self.name + "; start it with the id " + (*found)->node.name +
+                       " to go on with that data, or give it another directory with --data-dir"};
     if ((*found)->level > options.known_level)
       return error{errc::foreign, folder.path() + " was used at feature level " +
                                       std::to_string((*found)->level) +

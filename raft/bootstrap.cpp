@@ -155,7 +155,7 @@ void bootstrap::learn_formed(const std::string& from, const membership& formed) 
   // sent.
   if (known && known->storage == self_.storage && !(writing_ && writing_->accepted == formed))
     set(bootstrap_state::foreign_folder, identity_error::acceptance_lost(self_, from));
-  else
+  else if (durable_.accepted) // A node with an empty directory gets a refusal that says more.
     refusals_[from] = identity_error::another_cluster(from, formed);
 }
 

@@ -123,7 +123,9 @@ struct peer_action_handler {
   void operator()(const raft::joiner_changed& a) const {
     self->send(self->state.raft, joiner_state{a.node, a.connected});
   }
-  void operator()(const raft::peer_warning& a) const { warn(self, a.sentence); }
+  void operator()(const raft::peer_warning& a) const {
+    if (!self->state.advice->explains(a.address)) warn(self, a.sentence);
+  }
 };
 
 void carry_out(peer_identity_pointer self) {
@@ -203,9 +205,7 @@ void on_peer_handshake(peer_identity_pointer self, const std::string& address,
     carry_out(self);
     want_links(self);
   } else if (auto* refused = std::get_if<raft::hello_refused>(&m)) {
-    bool is_warning = refused->reason == raft::hello_verdict::accept;
-    warn(self, is_warning ? refused->sentence
-                          : "the node at " + address + " refuses this one: " + refused->sentence);
+    warn(self, "the node at " + address + " refuses this one: " + refused->sentence);
     auto& listed = s.options.addresses;
     bool meets_own_cluster =
         std::any_of(listed.begin(), listed.end(), [&](auto& a) { return s.peers->is_admitted(a); });
@@ -271,7 +271,7 @@ void carry_out_bootstrap(peer_identity_pointer self) {
       return wait_to_be_added(self);
     if (auto& problem = s.bootstrap->problem(); problem != s.last_problem) {
       s.last_problem = problem;
-      if (!problem.empty()) spdlog::warn("cluster: {}", problem);
+      if (!problem.empty() && !s.advice->explains_any()) warn(self, problem);
     }
     switch (s.bootstrap->state()) {
     case raft::bootstrap_state::waiting: break;
@@ -339,8 +339,21 @@ bool only_answers(const peer_identity_state& s) {
 
 // Events
 
+void advise(peer_identity_pointer self, start_advice::output advice) {
+  for (const auto& line : advice.log)
+    warn(self, line);
+  for (auto& m : advice.messages)
+    send(self, m.to, std::move(m.body));
+}
+
 void on_handshake(peer_identity_pointer self, const handshake_received& r) {
   auto& s = self->state;
+  auto* refused = std::get_if<raft::hello_refused>(&r.message);
+  if (refused && refused->reason == raft::hello_verdict::accept) return warn(self, refused->sentence);
+  // With --form-or-join the new nodes find their way by themselves.
+  if (s.is_alone && !s.options.form_or_join) advise(self, s.advice->received_alone(r.address, r.message));
+  if (s.bootstrap && !s.record.bootstrap.accepted && !s.options.form_or_join)
+    advise(self, s.advice->received_forming(r.address, r.message));
   if (s.peers) return on_peer_handshake(self, r.address, r.message);
   if (join(self, r.message)) return;
   auto* greeting = std::get_if<raft::hello>(&r.message);
@@ -348,7 +361,7 @@ void on_handshake(peer_identity_pointer self, const handshake_received& r) {
     if (greeting && is_cluster_to_join(s, r.address, *greeting)) return wait_to_be_added(self);
     s.bootstrap->step(r.address, r.message);
     carry_out_bootstrap(self);
-  } else if (auto* refused = std::get_if<raft::hello_refused>(&r.message)) {
+  } else if (refused) {
     on_refused_joiner(self, r.address, *refused);
   } else if (greeting && greeting->record.formed && only_answers(s)) {
     if (greeting->known_level >= levels::read_replicas) return say_hello(self, r.address);
@@ -369,6 +382,7 @@ void on_disconnected(peer_identity_pointer self, const std::string& address) {
     s.peers->disconnected(address);
     carry_out(self);
   }
+  s.advice->disconnected(address);
   s.connected.erase(address);
 }
 
@@ -435,6 +449,7 @@ peer_identity_actor::behavior_type peer_identity_behavior(peer_identity_pointer 
   s.record = s.options.record;
   s.raft = std::move(raft);
   s.supervisor = std::move(supervisor);
+  s.advice.emplace(s.options.self, s.options.addresses, s.options.restart);
   if (s.record.bootstrap.formed)
     become_formed(self);
   else if (s.record.bootstrap.accepted || !s.options.join)
@@ -459,7 +474,10 @@ peer_identity_actor::behavior_type peer_identity_behavior(peer_identity_pointer 
         return log_started{};
       },
       [=](const level_in_force& l) { return write_level(self, l.level); },
-      [=](const members_known& m) { on_members(self, m.known); },
+      [=](const members_known& m) {
+        self->state.is_alone = m.known.newest.members.size() == 1;
+        on_members(self, m.known);
+      },
       [=](const log_lost& l) {
         self->state.peers->log_lost(l.member_id, l.process);
         carry_out(self);

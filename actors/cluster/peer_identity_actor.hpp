@@ -12,6 +12,7 @@
 
 #include "actors/cluster/folder_record.hpp"
 #include "actors/cluster/log_pace.hpp"
+#include "actors/cluster/start_advice.hpp"
 #include "actors/messages/peer_identity_messages.hpp"
 #include "actors/messages/raft_messages.hpp"
 #include "actors/messages/supervisor_messages.hpp"
@@ -44,6 +45,7 @@ struct peer_identity_options {
   bool join = false;         ///< with an empty folder: wait to be added to a cluster instead of forming one
   bool form_or_join = false; ///< likewise, but only after this node has met a cluster that exists
   build_info build;          ///< of this node
+  restart_commands restart = {};
 };
 
 struct peer_identity_state {
@@ -66,11 +68,13 @@ struct peer_identity_state {
 
   std::int64_t now_ms = 0;
   std::int64_t next_hello_ms = 0;
-  std::string last_problem;         ///< of the bootstrap; each one is logged once
+  std::string last_problem;         ///< of the bootstrap; it is logged when it changes
   cluster_forming forming;          ///< as last sent to raft
   std::string last_missing;         ///< as last logged
   std::int64_t next_missing_ms = 0; ///< when it may next be logged
   log_pace warnings;
+  std::optional<start_advice> advice; ///< It is set at the start.
+  bool is_alone = false;              ///< The newest membership in the log has only this node.
 };
 using peer_identity_pointer = peer_identity_actor::stateful_pointer<peer_identity_state>;
 

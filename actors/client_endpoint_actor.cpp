@@ -34,7 +34,8 @@ std::optional<refusal> check_names(const request& r) {
 
 /// None: the request may be passed on to the Raft actor; a write then has its warnings.
 std::optional<refusal> check(const client_endpoint_options& o, request& r) {
-  if (r.from == credentials{}) return refusal{refusal_kind::unauthenticated, 0, "this port needs a token"};
+  if (r.from == credentials{})
+    return refusal{refusal_kind::unauthenticated, 0, client_port_needs_token(o.login)};
   if (auto bad = check_names(r)) return bad;
   auto* write = std::get_if<write_request>(&r.body);
   if (!write) return std::nullopt;

@@ -6,6 +6,7 @@
 
 #include "actors/messages/client_endpoint_messages.hpp"
 #include "actors/messages/raft_messages.hpp"
+#include "command/access_advice.hpp"
 #include "command/codec.hpp"
 #include "command/write_warnings.hpp"
 #include "messages/known_cluster.hpp"
@@ -40,6 +41,7 @@ struct client_endpoint_options {
   std::shared_ptr<const known_cluster> cluster = {};
   write_reviewer review = {};  ///< none: writes get no warnings
   bool values_on_disk = false; ///< held answers then have copies of their values
+  login_port login = {};
 };
 
 struct client_endpoint_state {

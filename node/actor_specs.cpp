@@ -302,6 +302,7 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                    o.values_on_disk = p->config->storage.values_on_disk;
                    o.identify = net::credentials_of;
                    o.cluster = p->cluster;
+                   o.login = {p->config->gateway.tls.has_value(), p->config->http.port};
                    p->endpoint = p->system->spawn(client_endpoint_behavior, o, p->raft);
                    caf::anon_send(p->endpoint, links_ready{{}, p->links});
                    auto& at = p->config->peer;

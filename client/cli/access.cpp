@@ -2,6 +2,7 @@
 
 #include "base/utc_text.hpp"
 #include "client/cli/options.hpp"
+#include "command/access_advice.hpp"
 #include "command/key_ranges.hpp"
 #include "formats/files/secret_file.hpp"
 #include "formats/json/documents.hpp"
@@ -67,7 +68,9 @@ exit_code run_role_put(const cli_options& o, const access_arguments& a) {
     if (!one) return wrong_argument(o, one.error());
     role.cluster.push_back(*one);
   }
-  return change_access(o, {std::move(role)});
+  const auto code = change_access(o, {role});
+  if (code == exit_code::ok) warn(o, prefix_warnings(role));
+  return code;
 }
 
 exit_code run_user_put(const cli_options& o, const access_arguments& a) {

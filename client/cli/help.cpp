@@ -272,7 +272,9 @@ constexpr command_help command_helps[]{
   $ troupe --token-file web.token whoami)sh"},
     {"login", access_group, R"sh(
   # Enter a token once, so that later commands need none
-  $ troupe --endpoints db1:6000,db2:6000 login)sh"},
+  $ troupe --endpoints db1:6000,db2:6000 login
+  # Enter a password instead
+  $ troupe --endpoints db1:6000,db2:6000 login --user ada)sh"},
     {"logout", access_group, R"sh(
   # Forget it; the token itself stays valid
   $ troupe --endpoints db1:6000,db2:6000 logout)sh"},

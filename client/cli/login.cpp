@@ -1,6 +1,8 @@
 #include "client/cli/login.hpp"
 
+#include "base/ascii.hpp"
 #include "client/cli/access.hpp"
+#include "client/cli/password_login.hpp"
 #include "formats/json/writer.hpp"
 
 #include <fcntl.h>
@@ -78,35 +80,66 @@ exit_code save_token(const cli_options& o, const std::string& token) {
   return show_change(o, (o.json_output ? json : done + path.string()) + '\n');
 }
 
-result<std::string> ask_for_token() {
+struct login_arguments : cli_options {
+  std::string user; ///< Without it, the login is by a token.
+  std::string url;
+};
+
+/// Reads a line without showing it. Returns nothing if standard input is no terminal.
+std::optional<std::string> ask_hidden(const char* prompt) {
   termios shown{};
-  if (::tcgetattr(STDIN_FILENO, &shown) != 0) return read_token("-");
+  if (::tcgetattr(STDIN_FILENO, &shown) != 0) return std::nullopt;
   auto hidden = shown;
   hidden.c_lflag = (hidden.c_lflag & ~tcflag_t{ECHO}) | ECHONL;
   ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &hidden);
-  std::fputs("Token: ", stderr);
+  std::fputs(prompt, stderr);
   std::string line;
-  std::cin >> line;
+  std::getline(std::cin, line);
   ::tcsetattr(STDIN_FILENO, TCSANOW, &shown);
-  if (line.empty()) return failure{failure_kind::invalid, "no token was entered"};
   return line;
 }
 
-exit_code run_login(const cli_options& o) {
+result<std::string> ask_for_token() {
+  const auto typed = ask_hidden("Token: ");
+  auto token = typed ? std::string{ascii::trimmed(*typed)} : read_token("-");
+  if (token && !token->empty()) return token;
+  return failure{failure_kind::invalid, (token ? "no token was entered" : token.error().detail) +
+                                            "; with a password, use troupe login --user NAME"};
+}
+
+/// `refusal` is the answer of the first endpoint to a request without a token.
+result<std::string> log_in_by_password(const login_arguments& o, const failure& refusal) {
+  const auto url = o.url.empty() ? http_url_of(o, o.endpoints.front(), refusal) : o.url;
+  if (!url) return url.error();
+  const auto typed = ask_hidden("Password: ");
+  const auto password = typed ? *typed : read_password_file("-");
+  if (!password) return password.error();
+  return token_for_password(o, *url, o.user, *password);
+}
+
+exit_code run_login(const login_arguments& o) {
+  if (!o.user.empty() && !o.client.token.empty())
+    return say(o, {failure_kind::invalid,
+                   "--user logs in with a password; leave out --token-file, and unset TROUPE_TOKEN"});
   auto options = o.client;
-  const auto token = options.token.empty() ? ask_for_token() : options.token;
-  if (!token) return say(o, token.error());
+  options.token.clear();
+  std::vector<failure> refusals;
   for (const auto& endpoint : o.endpoints) {
-    options.token.clear();
     const auto without = client{{endpoint}, options}.access({true});
     // There a token would only take permissions away.
     if (without)
       return say(o,
                  {failure_kind::invalid, endpoint + " needs no token; name client ports with --endpoints"});
     if (without.error().kind != failure_kind::unauthenticated) return say(o, without.error());
-    options.token = *token;
-    if (const auto with = client{{endpoint}, options}.access({true}); !with) return say(o, with.error());
+    refusals.push_back(without.error());
   }
+  const auto token = !o.user.empty()          ? log_in_by_password(o, refusals.front())
+                     : o.client.token.empty() ? ask_for_token()
+                                              : o.client.token;
+  if (!token) return say(o, token.error());
+  options.token = *token;
+  for (const auto& endpoint : o.endpoints)
+    if (const auto with = client{{endpoint}, options}.access({true}); !with) return say(o, with.error());
   return save_token(o, *token);
 }
 
@@ -120,9 +153,23 @@ std::string saved_token(const cli_options& o) {
 }
 
 void add_login_commands(CLI::App& app, cli_actions& actions) {
-  actions[add_command(app, "login",
-                      "save a token for the client ports in --endpoints\n"
-                      "The token comes from --token-file, TROUPE_TOKEN or standard input.")] = run_login;
+  const auto given = std::make_shared<login_arguments>();
+  auto* login =
+      add_command(app, "login",
+                  "save a token for the client ports in --endpoints\n"
+                  "Without --user, the token comes from --token-file, TROUPE_TOKEN or standard input.");
+  auto* user = login
+                   ->add_option("--user", given->user,
+                                "read this user's password from standard input, and get a token for 12 hours")
+                   ->check(not_empty)
+                   ->type_name("NAME");
+  login
+      ->add_option("--url", given->url,
+                   "HTTP port that checks the password; by default that of the first endpoint's node")
+      ->check(not_empty)
+      ->type_name("URL")
+      ->needs(user);
+  actions[login] = run_with(given, run_login);
   actions[add_command(app, "logout", "forget the token that is saved for --endpoints")] =
       [](const cli_options& o) { return save_token(o, {}); };
 }

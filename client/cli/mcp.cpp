@@ -1,10 +1,10 @@
 // troupe mcp: relays the messages on standard input and output to POST /mcp.
 
+#include "client/cli/http_port.hpp"
 #include "client/cli/options.hpp"
 #include "formats/json/json.hpp"
 #include "formats/json/mcp_message.hpp"
 #include "formats/json/parts.hpp"
-#include "net/curl/curl_handle.hpp"
 
 #include <iostream>
 
@@ -24,14 +24,7 @@ std::string mcp_url(std::string url) {
 class mcp_relay {
 public:
   mcp_relay(const cli_options& o, const std::string& urls)
-      : o_(o), urls_(split_at_commas(urls)),
-        curl_(o.client.tls ? o.client.tls->authority : "", std::min(o.client.timeout, connect_time_max)) {
-    curl_.set(CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_.set(CURLOPT_TIMEOUT_MS, static_cast<long>(o.client.timeout.count()));
-    if (!o.client.tls) return;
-    curl_.set(CURLOPT_SSLCERT, o.client.tls->certificate.c_str());
-    curl_.set(CURLOPT_SSLKEY, o.client.tls->key.c_str());
-  }
+      : o_(o), urls_(split_at_commas(urls)), curl_(o.client) {}
 
   /// One line of JSON; empty: the message gets no answer.
   std::string answer_to(std::string_view line) {
@@ -52,8 +45,6 @@ public:
   }
 
 private:
-  static constexpr std::chrono::milliseconds connect_time_max{2'000};
-
   net::curl_answer post(const net::mcp_message& message, std::string_view line) {
     net::curl_request sent{{},
                            {"Content-Type: application/json", "Accept: application/json, text/event-stream"},
@@ -77,7 +68,7 @@ private:
 
   const cli_options& o_;
   std::vector<std::string> urls_; ///< one that fails moves to the end
-  net::curl_handle curl_;
+  http_port_client curl_;
 };
 
 exit_code run_mcp(const cli_options& o, const std::string& urls) {

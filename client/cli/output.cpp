@@ -83,7 +83,11 @@ void warn(const cli_options& o, const std::vector<std::string>& warnings) {
 }
 
 exit_code say(const cli_options& o, const failure& why) {
-  report(o, to_string(why.kind), why.detail);
+  const auto* advice = why.kind != failure_kind::unauthenticated
+                           ? ""
+                           : "; log in at the same --endpoints with troupe login --user NAME and a password, "
+                             "or give a token to troupe login or in TROUPE_TOKEN";
+  report(o, to_string(why.kind), why.detail + advice);
   switch (why.kind) {
   case failure_kind::unavailable:
   case failure_kind::timed_out: return exit_code::unavailable;

@@ -1,5 +1,6 @@
 #include "net/http/refusal.hpp"
 
+#include "command/access_advice.hpp"
 #include "net/http/problems.hpp"
 
 namespace troupe::net::api {
@@ -16,7 +17,14 @@ http_response render_refusal(const refusal& why) {
   case refusal_kind::timed_out: return problem(problems::timed_out, why.detail);
   case refusal_kind::not_possible: return problem(problems::not_possible, why.detail);
   case refusal_kind::unauthenticated:
-    return problem(problems::unauthenticated, why.detail, "WWW-Authenticate: Bearer realm=\"troupe\"\r\n");
+    return problem(
+        problems::unauthenticated,
+        why.detail +
+            (why.detail == token_is_missing
+                 ? R"(; send the header "Authorization: Bearer TOKEN", and get a token from POST /v1/login )"
+                   R"(with {"user": NAME, "password": PASSWORD})"
+                 : ""),
+        "WWW-Authenticate: Bearer realm=\"troupe\"\r\n");
   case refusal_kind::forbidden: return problem(problems::forbidden, why.detail);
   case refusal_kind::invalid: break;
   }

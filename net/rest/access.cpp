@@ -1,6 +1,8 @@
 // /v1/roles, /v1/users, /v1/tokens, /v1/login and /v1/whoami: who may do what (docs/operate/security.md).
 
+#include "command/access_advice.hpp"
 #include "formats/json/documents.hpp"
+#include "formats/json/writer.hpp"
 #include "net/http/problems.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/ends.hpp"
@@ -145,7 +147,11 @@ parsed<http_call> put_role(route_request& request) {
   if (!body) return std::move(body).response();
   auto role = role_in_body(*body, request.target.segments.back());
   if (!role) return problem(problems::bad_body, role.error().detail);
-  return change_call({*std::move(role)}, request.options.timeout_ms);
+  access_change_answer answer;
+  if (const auto warnings = prefix_warnings(*role); !warnings.empty())
+    answer.document =
+        json_object([&](json_writer& out) { out.add("applied", true).add("warnings", warnings); });
+  return change_call({*std::move(role)}, request.options.timeout_ms, std::move(answer));
 }
 
 parsed<http_call> put_named_user(route_request& request) {

@@ -1,6 +1,7 @@
 #include "storage/state/permissions.hpp"
 
 #include "base/one_of.hpp"
+#include "command/access_advice.hpp"
 #include "command/codec.hpp"
 
 #include <algorithm>
@@ -133,7 +134,7 @@ std::optional<refusal> check_caller(const access_table& table, caller_id caller,
 
 refusal unauthenticated(caller_id caller) {
   return {refusal_kind::unauthenticated, 0,
-          caller == anonymous_caller ? "access control is on, and the request has no token"
+          caller == anonymous_caller ? std::string{token_is_missing}
                                      : "the token is not known, or was revoked"};
 }
 

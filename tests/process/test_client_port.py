@@ -94,6 +94,28 @@ def test_a_saved_token_ranks_last_and_goes_only_to_its_endpoints(cluster, tmp_pa
     at(ports).ok("whoami")
 
 
+def test_a_command_without_a_token_leads_to_a_login_by_password(make_cluster, tmp_path):
+    plain = start_with_access_control(add_client_ports(make_cluster(size=1)))
+    Cli(peers(plain)).ok("user", "put", "eve", "--password-file", "-", stdin=b'a "long" password\n')
+    assert "POST /v1/login" in plain.nodes[0].request("GET", "/v1/kv/k", headers={"Authorization": None}).json()["detail"]
+    eve = Cli(plain.client_ports)
+    eve.environment["XDG_CONFIG_HOME"] = str(tmp_path)
+    assert "troupe login --user NAME" in eve.refused("whoami", code=DENIED)
+    assert "troupe login --user NAME" in eve("login", stdin=b'a "long" password\n')[2]
+    eve.refused("login", "--user", "eve", stdin=b"another password\n", code=DENIED)
+    eve.ok("login", "--user", "eve", stdin=b'a "long" password\r\n')
+    assert eve.ok("whoami").startswith(b"eve")
+
+
+def test_a_password_travels_without_the_tls_of_the_client_port_only_on_request(cluster, tmp_path):
+    cli(cluster, cluster.token).ok("user", "put", "eve", "--password-file", "-", stdin=b"a long password")
+    eve, url = cli(cluster, None), cluster.nodes[0].url
+    eve.environment["XDG_CONFIG_HOME"] = str(tmp_path)
+    assert f"--url {url}" in eve.refused("login", "--user", "eve", stdin=b"a long password", code=INVALID)
+    eve.ok("login", "--user", "eve", "--url", url, stdin=b"a long password")
+    assert eve.ok("whoami").startswith(b"eve")
+
+
 def test_a_backup_needs_its_permission(cluster, tmp_path):
     cli(cluster, new_user(cluster, read=[""], cluster=["members"])["token"]).refused("backup", tmp_path / "b", code=DENIED)
     assert cli(cluster, new_user(cluster, cluster=["snapshots"])["token"])("backup", tmp_path / "b")[0] == 0

@@ -13,6 +13,13 @@ from troupe import InvalidRequest, OutcomeUnknown
 NOON = datetime(2024, 6, 1, 12, tzinfo=timezone.utc)
 
 
+def test_the_warnings_about_a_role_are_logged(server, client, caplog):
+    caplog.set_level("INFO", "troupe")
+    server.script.append(answer(applied=True, warnings=["one literal prefix"]))
+    client.put_role("r", read=["jobs/*"])
+    assert caplog.messages == ["one literal prefix"]
+
+
 def test_users_roles_and_tokens(server, client):
     role = {"name": "r", "read": ["", {"base64": "/w=="}], "write": [], "cluster": ["monitor"]}
     times = dict.fromkeys(("created", "expires"), "2024-06-01T12:00:00Z")

@@ -11,6 +11,7 @@ from .backups import BackupStatus
 from .ends import Duration
 from .retries import Request
 from .values import Key
+from .write_warnings import log_warnings
 
 
 class AsyncAdminMethods(AsyncClientBase):
@@ -86,7 +87,7 @@ class AsyncAdminMethods(AsyncClientBase):
         A range is a pair: its first key, and the key behind it, or "" for no bound.
         """
         request = access.put_role(name, read, write, cluster, read_ranges, write_ranges)
-        protocol.json_in(await self._transport.call(request))
+        log_warnings(protocol.json_in(await self._transport.call(request)))
 
     async def put_user(self, name: str, roles: Optional[Sequence[str]] = None, password: Optional[str] = None) -> None:
         """Creates a user, or changes what is given. The first administrator turns access control on."""

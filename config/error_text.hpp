@@ -1,6 +1,6 @@
 #pragma once
 
-// Helpers for error messages. Used inside config/ only.
+// Helpers for error messages.
 
 #include "base/result.hpp"
 

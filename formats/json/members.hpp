@@ -2,6 +2,7 @@
 
 // Reads the members of an object in a request body.
 
+#include "formats/json/guesses.hpp"
 #include "formats/json/json.hpp"
 
 #include <algorithm>
@@ -19,12 +20,14 @@ inline error wrong(const std::string& where, std::string_view what) {
 template <std::size_t N>
 result<std::array<json_node*, N>> members(json_node& node, const std::array<std::string_view, N>& known,
                                           const std::string& where) {
-  if (node.tag != json_node::kind::object) return wrong(where, "must be an object");
+  if (node.tag != json_node::kind::object)
+    return wrong(where, "must be an object, whose members are " + quoted_names(known));
   std::array<json_node*, N> found{};
   for (std::size_t i = 0; i < node.names.size(); ++i) {
     const auto& name = node.names[i];
     const auto place = std::find(known.begin(), known.end(), name);
-    if (place == known.end()) return wrong(where, "\"" + name + "\" is not known here");
+    if (place == known.end())
+      return wrong(where, "\"" + name + "\" is not known here" + advice_for_name(name, known));
     auto& member = found[static_cast<std::size_t>(place - known.begin())];
     if (member) return wrong(where, "\"" + name + "\" is given twice");
     member = &node.children[i];

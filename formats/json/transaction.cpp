@@ -97,6 +97,9 @@ std::size_t answer_bytes(const command_result& result) {
 } // namespace
 
 result<transaction> read_bulk(json_node& root, const json_options& options) {
+  if (root.tag == kind::array)
+    return wrong("the body", R"(must be an object, such as {"items": [{"key": "a", "value": 1}]}; )"
+                             "an array of records goes to POST /v1/import?prefix=PREFIX");
   auto found = members(root, std::array<std::string_view, 2>{"items", "delete"}, "the body");
   if (!found) return found.error();
   auto [items, deletes] = *found;

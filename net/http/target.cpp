@@ -1,6 +1,7 @@
 #include "net/http/target.hpp"
 
 #include "config/url.hpp"
+#include "formats/json/guesses.hpp"
 
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
@@ -85,7 +86,8 @@ result<void> http_target::allow(std::span<const std::string_view> known) const {
   for (auto it = parameters.begin(); it != parameters.end(); ++it) {
     const auto& name = it->first;
     if (std::find(known.begin(), known.end(), name) == known.end())
-      return error{errc::invalid_argument, "there is no query parameter \"" + name + "\" here"};
+      return error{errc::invalid_argument,
+                   "there is no query parameter \"" + name + "\" here" + advice_for_name(name, known)};
     const auto same = [&](auto& other) { return other.first == name; };
     if (std::any_of(parameters.begin(), it, same))
       return error{errc::invalid_argument, "the query parameter \"" + name + "\" is given twice"};

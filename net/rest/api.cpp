@@ -3,6 +3,7 @@
 #include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
 #include "net/http/request_checks.hpp"
+#include "net/rest/route_advice.hpp"
 #include "net/rest/routes.hpp"
 #include "net/secrets/secrets.hpp"
 
@@ -35,13 +36,6 @@ void take_key_from_query(http_target& target) {
   parameters.erase(key);
 }
 
-http_response no_route(const route_match& match) {
-  if (!match.allow.empty())
-    return problem(problems::method_not_allowed, "this path supports " + match.allow,
-                   "Allow: " + match.allow + "\r\n");
-  return problem(problems::no_such_route, "the routes of this node are listed in /openapi.json");
-}
-
 /// RFC 6750, section 2.1. Other credentials may be meant for a proxy, and count as none. So may a token that
 /// no node drew, but that of the first administrator can have any form.
 credentials read_authorization(std::string_view header) {
@@ -72,7 +66,7 @@ translation http_api::translate(http_request&& request, cluster_id cluster) cons
   if (request.sender != http_sender::own)
     if (auto allowed = check_sender(request, match.family); !allowed)
       return {match.family, std::move(allowed).response()};
-  if (!match.found) return {match.family, no_route(match)};
+  if (!match.found) return {match.family, no_route(match, target->segments)};
   if (request.cluster)
     if (auto same = check_cluster(*request.cluster, cluster); !same)
       return {match.family, std::move(same).response()};

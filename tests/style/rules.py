@@ -25,7 +25,7 @@ MAY_INCLUDE = {
     "actors": ("backup", "messages", "values") + PURE,
     # The external embedding service is an embedder like the built-in one, and cuts texts by the same rules.
     "net": ("formats", "messages", "command", "base", "config", "search/model/embedder.hpp", "search/model/passages.hpp"),
-    "formats": ("base", "command", "config/units.hpp"),
+    "formats": ("base", "command", "config/error_text.hpp", "config/units.hpp"),
     "backup": ("base", "command", "config", "formats/files/", "net/curl/", "storage"),
     "program": ("backup", "base", "config", "values"),
     "node": PURE + ("formats", "values", "backup", "messages", "actors", "net", "program"),
@@ -37,7 +37,8 @@ MAY_INCLUDE = {
     "client/cli": ("backup", "program", "formats", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
                    # It draws tokens and hashes passwords itself, so that neither travels.
                    "net/secrets/secrets.hpp",
-                   # `troupe mcp` relays to the HTTP port.
+                   "config/error_text.hpp",
+                   # `troupe mcp` and `troupe login` use the HTTP port.
                    "net/curl/",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),

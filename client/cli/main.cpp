@@ -56,10 +56,7 @@ void add_global(CLI::App& app, raw_options& raw) {
 /// Cuts off what follows --exec of a watch or -- of a lock, because its options are not ours.
 std::vector<std::string> take_command(const CLI::App& app, int& argc, char** argv) {
   const auto end = argv + argc;
-  auto name = argv + 1;
-  for (; name < end && **name == '-'; ++name)
-    if (const auto* global = app.get_option_no_throw(*name); global && global->get_items_expected_max() > 0)
-      if (++name == end) break; // past its value
+  const auto name = find_command(app, argv + 1, end);
   if (name == end || (*name != std::string_view{"watch"} && *name != std::string_view{"lock"})) return {};
   const std::string_view mark = *name == std::string_view{"lock"} ? "--" : "--exec";
   const auto exec =
@@ -133,13 +130,15 @@ int main(int argc, char** argv) {
   if (const auto failed = run_offline(app, argc, argv)) return static_cast<int>(*failed);
   // Ignore SIGPIPE: when the reader ends early, the write fails.
   std::signal(SIGPIPE, SIG_IGN);
+  const std::vector<std::string> typed{argv, argv + argc};
   const auto actions = add_commands(app, raw, take_command(app, argc, argv));
   try {
     parse_command_line(app, argc, argv);
   } catch (const CLI::ParseError& e) {
     if (e.get_exit_code() == 0) return app.exit(e); // prints the help or the version
     o.json_output = asks_for_json(argc, argv);
-    return static_cast<int>(say(o, {failure_kind::invalid, explain(app, e)}));
+    return static_cast<int>(say(o, {failure_kind::invalid, explain(app, e, {argv, argv + argc},
+                                                                   {typed.begin() + argc, typed.end()})}));
   }
   o.endpoints = split_at_commas(raw.endpoints);
   o.client.timeout = std::chrono::milliseconds(raw.timeout_ms);

@@ -45,6 +45,15 @@ inline const CLI::Validator not_empty{refuse_empty, ""};
 CLI::App* add_command(CLI::App& app, const char* name, const char* what);
 std::vector<std::string> split_at_commas(const std::string& text);
 
+/// Returns the first argument after the global options and their values, which is the command, or else `end`.
+template <class Iterator>
+Iterator find_command(const CLI::App& app, Iterator word, Iterator end) {
+  for (; word < end && std::string_view{*word}.starts_with('-'); ++word)
+    if (const auto* global = app.get_option_no_throw(*word); global && global->get_items_expected_max() > 0)
+      if (++word == end) break; // past its value
+  return word;
+}
+
 // Options that several commands have.
 /// Also sets the default.
 void add_wait(CLI::App& command, std::uint64_t& wait_ms, const char* what);

@@ -1,42 +1,60 @@
 #include "client/cli/usage.hpp"
 
-#include <array>
+#include "client/cli/guesses.hpp"
+#include "program/shell_words.hpp"
+
 #include <string_view>
 
 namespace troupe::client {
 
 namespace {
 
-/// Names of commands in this and other programs, one list for each meaning. A blank surrounds each name.
-constexpr std::array<std::string_view, 13> same_meaning{
-    " put set store write insert ",
-    " get read cat show fetch ",
-    " del delete remove rm erase unset ",
-    " scan list ls keys range export dump ",
-    " patch merge update ",
-    " search find query ",
-    " incr increment inc incrby ",
-    " bulk import load batch ",
-    " txn transaction multi ",
-    " touch expire persist ",
-    " watch subscribe follow tail observe ",
-    " status info ",
-    " member members node nodes ",
-};
-
-bool contains(std::string_view names, const std::string& name) {
-  return names.find(" " + name + " ") != std::string_view::npos;
+/// Returns the words that name a command, such as "troupe member add".
+std::string path_of(const CLI::App& command) {
+  return command.get_parent() ? path_of(*command.get_parent()) + " " + command.get_name() : "troupe";
 }
 
-/// Answers a command that does not exist. `path`: "troupe" and the commands before it.
-std::string unknown_command(const CLI::App& parent, const std::string& path, const std::string& word) {
-  const auto answer = "there is no command \"" + word + "\"; ";
-  for (const auto names : same_meaning)
-    if (contains(names, word))
-      for (const auto* command : parent.get_subcommands({}))
-        if (contains(names, command->get_name()))
-          return answer + "did you mean " + path + " " + command->get_name() + "?";
-  return answer + path + " --help lists all commands";
+/// Lists the commands, or else the arguments and options, that may follow a command.
+std::string what_is_allowed(const CLI::App& command) {
+  std::vector<std::string> names;
+  for (const auto* inner : command.get_subcommands({}))
+    names.push_back(inner->get_name());
+  if (!names.empty()) return "; the commands are " + CLI::detail::join(names, ", ");
+  for (const auto* option : command.get_options())
+    if (option != command.get_help_ptr()) names.push_back(option->get_name());
+  return "; " + path_of(command) + " takes " +
+         (names.empty() ? "no arguments" : CLI::detail::join(names, ", "));
+}
+
+struct usage_error {
+  std::string what;
+  std::string advice = {}; ///< It follows `what`, unless a corrected command line does.
+};
+
+std::string see_help(const CLI::App& command) {
+  return "; see " + path_of(command) + " --help";
+}
+
+usage_error unknown_command(const CLI::App& parent, const std::string& word) {
+  const auto answer = "there is no command \"" + word + "\"";
+  const auto meant = meant_command(parent, word);
+  if (meant.empty()) return {answer, what_is_allowed(parent) + see_help(parent)};
+  return {answer + "; did you mean " + path_of(parent) + " " + meant + "?"};
+}
+
+usage_error usage_error_of(const CLI::App& app, const CLI::ParseError& error) {
+  const auto& last = chosen_command(app);
+  std::string unexpected;
+  for (auto& word : app.remaining(true)) {
+    if (last.get_require_subcommand_min() > 0 && !word.starts_with('-')) return unknown_command(last, word);
+    if (word != "--") unexpected += " " + word;
+  }
+  const auto code = static_cast<CLI::ExitCodes>(error.get_exit_code());
+  if (code == CLI::ExitCodes::ExtrasError)
+    return {"not expected:" + unexpected, what_is_allowed(last) + see_help(last)};
+  if (code == CLI::ExitCodes::RequiredError && last.get_require_subcommand_min() > 0)
+    return {"a command is missing", what_is_allowed(last) + see_help(last)};
+  return {error.what(), see_help(last)};
 }
 
 } // namespace
@@ -50,37 +68,26 @@ bool asks_for_json(int argc, char** argv) {
   return false;
 }
 
-std::string explain(const CLI::App& app, const CLI::ParseError& error) {
-  std::string path = "troupe";
-  const auto* last = &app;
-  for (auto chosen = last->get_subcommands(); !chosen.empty(); chosen = last->get_subcommands()) {
-    last = chosen.front();
-    path += " " + last->get_name();
-  }
-  std::string unexpected;
-  for (auto& word : app.remaining(true)) {
-    if (last->get_require_subcommand_min() > 0 && !word.starts_with('-'))
-      return unknown_command(*last, path, word);
-    if (word != "--") unexpected += " " + word;
-  }
-  auto why = std::string{error.what()};
-  const auto code = static_cast<CLI::ExitCodes>(error.get_exit_code());
-  if (code == CLI::ExitCodes::ExtrasError) why = "not expected:" + unexpected;
-  if (code == CLI::ExitCodes::RequiredError && last->get_require_subcommand_min() > 0)
-    why = "a command is missing";
-  return why + "; see " + path + " --help";
+std::string explain(CLI::App& app, const CLI::ParseError& error, std::vector<std::string> line,
+                    const std::vector<std::string>& rest) {
+  const auto wrong = usage_error_of(app, error);
+  auto meant = meant_line(app, std::move(line));
+  if (!meant) return wrong.what + wrong.advice;
+  meant->insert(meant->end(), rest.begin(), rest.end());
+  return wrong.what + (wrong.what.ends_with('?') ? " Try: " : "; try: ") + shell_line(*meant);
 }
 
 result<std::string> help_for(const CLI::App& app, const std::vector<std::string>& words) {
-  std::string path = "troupe";
   const auto* command = &app;
   for (auto& word : words) {
     const auto named = command->get_subcommands([&](const CLI::App* c) { return c->get_name() == word; });
-    if (named.empty()) return failure{failure_kind::invalid, unknown_command(*command, path, word)};
+    if (named.empty()) {
+      const auto wrong = unknown_command(*command, word);
+      return failure{failure_kind::invalid, wrong.what + wrong.advice};
+    }
     command = named.front();
-    path += " " + word;
   }
-  return command->get_formatter()->make_help(command, path, CLI::AppFormatMode::Normal);
+  return command->get_formatter()->make_help(command, path_of(*command), CLI::AppFormatMode::Normal);
 }
 
 } // namespace troupe::client

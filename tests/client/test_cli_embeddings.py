@@ -2,12 +2,13 @@
 
 import json
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 
 import pytest
 from support.cli import Cli, peers
 from support.cluster import Cluster
 from support.deadline import wait_until
+from support.mock_server import MockServer
 
 
 class Endpoint(BaseHTTPRequestHandler):
@@ -31,7 +32,7 @@ class Endpoint(BaseHTTPRequestHandler):
 
 @pytest.fixture
 def endpoint():
-    with ThreadingHTTPServer(("127.0.0.1", 0), Endpoint) as server:
+    with MockServer(("127.0.0.1", 0), Endpoint) as server:
         server.picky = True
         thread = threading.Thread(target=server.serve_forever)
         thread.start()

@@ -2,12 +2,13 @@
 
 import json
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 from urllib.parse import urlencode
 
 import pytest
 
 from support.deadline import wait_until
+from support.mock_server import MockServer
 
 CLIENT = {"embedding": {"provider": "client", "name": "mine@1", "dimension": 3, "metric": "l2"}}
 
@@ -71,7 +72,7 @@ class Endpoint(BaseHTTPRequestHandler):
 
 @pytest.fixture
 def endpoint():
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Endpoint)
+    server = MockServer(("127.0.0.1", 0), Endpoint)
     server.broken = False
     server.asked = 0
     thread = threading.Thread(target=server.serve_forever)

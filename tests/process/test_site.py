@@ -13,6 +13,7 @@ import urllib.parse
 
 import pytest
 from support import page_examples
+from support.mock_server import MockServer
 from support.programs import CHECKOUT
 
 
@@ -99,7 +100,7 @@ def test_a_reader_searches_and_copies_without_another_host(site):
     # One that goes on for several lines without a backslash, and has an answer.
     step = next(step for step in steps if re.search(r"[^\\]\n", step.command) and step.shown.strip("…\n"))
     handler = functools.partial(QuietHandler, directory=site)
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+    with MockServer(("127.0.0.1", 0), handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         address = f"http://127.0.0.1:{server.server_port}"
         command = ["node", CHECKOUT / "tests/browser/read_site.mjs", browser, address, "production checklist",

@@ -5,7 +5,9 @@ import email.message
 import json
 import threading
 import time
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
+
+from .mock_server import MockServer
 
 
 @dataclasses.dataclass
@@ -33,7 +35,10 @@ class Handler(BaseHTTPRequestHandler):
     disable_nagle_algorithm = True
 
     def do_POST(self):
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        size = int(self.headers["Content-Length"])
+        if len(sent := self.rfile.read(size)) < size:
+            raise ConnectionResetError("the caller has gone in the middle of its request")
+        body = json.loads(sent)
         request = Request(self.path, self.headers, body, time.monotonic())
         self.server.requests.append(request)
         refusal = self.server.decide(request)
@@ -56,7 +61,7 @@ class Handler(BaseHTTPRequestHandler):
         pass
 
 
-class Endpoint(ThreadingHTTPServer):
+class Endpoint(MockServer):
     """A vector counts "a", "b" and "c" in the text. `decide(request)` may block, and returns a Refusal or None.
 
     `tls`: an ssl.SSLContext, for HTTPS. Serves within a `with` block.

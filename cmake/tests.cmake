@@ -53,7 +53,7 @@ endfunction()
 
 function(troupe_test_program name sources links headers)
   add_executable(${name} ${sources})
-  target_link_libraries(${name} PRIVATE ${links} troupe_warnings GTest::gtest GTest::gmock GTest::gtest_main)
+  troupe_link_program(${name} ${links} GTest::gtest GTest::gmock GTest::gtest_main)
   troupe_test_tool(${name})
   troupe_precompile(${name} ${headers})
   troupe_merge(${name} 64) # bounds the compiler's memory

@@ -5,14 +5,19 @@ endif()
 
 # Of the copies of an inline function mold keeps the first. With the libraries in front that is the optimised one and
 # not a test's, so tests run the code that users get, up to three times as fast.
-if(TROUPE_MOLD AND NOT CMAKE_CROSSCOMPILING)
-  string(REPLACE "<OBJECTS>" "<LINK_LIBRARIES> <OBJECTS>" CMAKE_CXX_LINK_EXECUTABLE "${CMAKE_CXX_LINK_EXECUTABLE}")
+if(link_objects_last)
+  set(CMAKE_CXX_LINK_EXECUTABLE "${link_objects_last}")
 endif()
 
 if(TROUPE_DELIBERATE_BUGS)
   add_subdirectory(checkers)
   add_subdirectory(sim)
   return()
+endif()
+
+# The simulation takes the longest to compile and to run. It comes first, so that it is not left alone at the end.
+if(NOT TROUPE_PURE_ONLY)
+  add_subdirectory(sim)
 endif()
 
 # Every subfolder with a CMakeLists.txt is a group of tests. Groups that need CAF say so by living in a folder of the second list.
@@ -26,7 +31,7 @@ foreach(group base command raft storage search config checkers fuzzing)
   endif()
 endforeach()
 if(NOT TROUPE_PURE_ONLY)
-  foreach(group backups messages actors node net client durability process nemesis_lib sim)
+  foreach(group backups messages actors node net client durability process nemesis_lib)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${group}/CMakeLists.txt)
       add_subdirectory(${group})
     endif()

@@ -7,9 +7,11 @@ troupe_test(client_test SOURCES *_test.cpp EXCEPT live_test.cpp LINKS troupe::cl
 add_executable(client_live live_test.cpp)
 target_link_libraries(client_live PRIVATE troupe::client troupe_warnings GTest::gtest_main)
 troupe_test_tool(client_live)
+troupe_precompile(client_live caf_tests)
 
 foreach(program reader writer)
   add_executable(client_${program} ${program}.cpp)
   target_link_libraries(client_${program} PRIVATE troupe::client troupe_warnings)
   troupe_test_tool(client_${program})
+  troupe_precompile(client_${program} caf_tests)
 endforeach()

@@ -10,8 +10,10 @@ const ofPlaywright = [
   "DialMediaRouteProvider,GlobalMediaControls,HttpsUpgrades,LensOverlay,MediaRouter,OptimizationHints,PaintHolding",
   "RenderDocument,ThirdPartyStoragePartitioning,Translate",
 ].join();
+// A visit is too short to repay the optimising compiler, and nobody watches it scroll.
+const cheap = ["--disable-gpu", "--disable-smooth-scrolling", "--js-flags=--no-turbofan"];
 
 export function launch(executablePath) {
-  const args = ["--disable-gpu", "--disable-quic", ...quiet, `--disable-features=${costly},${ofPlaywright}`];
+  const args = [...cheap, "--disable-quic", ...quiet, `--disable-features=${costly},${ofPlaywright}`];
   return chromium.launch({ executablePath, args });
 }

@@ -10,8 +10,21 @@
 import { launch } from "./chromium.mjs";
 
 const [executablePath, address, presses] = process.argv.slice(2);
+const { paths } = await (await fetch(address.replace(/docs\/?$/, "openapi.json"))).json();
+const operations = Object.values(paths).flatMap(Object.values);
+
+/** Swagger UI renders every visible operation again after each event, so this closes all sections but one. */
+async function openSectionOf(page, operationId) {
+  const { tags } = operations.find((one) => one.operationId === operationId);
+  await page.locator(".opblock-tag").first().waitFor();
+  await page.locator(".opblock-tag").evaluateAll((headings, wanted) => {
+    for (const heading of headings)
+      if ((heading.dataset.isOpen === "true") !== (heading.dataset.tag === wanted)) heading.click();
+  }, tags[0]);
+}
 
 async function press(page, operationId, texts) {
+  await openSectionOf(page, operationId);
   const operation = page.locator(`.opblock[id$="-${operationId}"]`);
   const line = operation.locator(".opblock-summary-control");
   await line.click();

@@ -1,7 +1,7 @@
 import contextlib
+import fcntl
 import pathlib
 import sys
-import tempfile
 
 import pytest
 
@@ -62,13 +62,15 @@ def client(cluster, request):
 
 
 @pytest.fixture(scope="session")
-def archive(tmp_path_factory):
-    """The unpacked archive, for reading."""
+def archive(shared_directory):
+    """The unpacked archive, for reading. The first worker that needs it assembles it for all."""
     from support.archive import assemble
 
-    # Not below pytest's base directory, where the end of a module would remove it.
-    with tempfile.TemporaryDirectory(dir=tmp_path_factory.getbasetemp().parent) as directory:
-        yield assemble(pathlib.Path(directory) / "troupe")
+    with open(shared_directory / "archive.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (shared_directory / "troupe").exists():
+            assemble(shared_directory / "unfinished").rename(shared_directory / "troupe")
+    return shared_directory / "troupe"
 
 
 @pytest.fixture

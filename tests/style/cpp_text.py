@@ -1,5 +1,6 @@
 """Enough of C++'s lexical grammar to tell code from comments and strings."""
 
+import functools
 import re
 
 _TOKEN = re.compile(
@@ -14,6 +15,7 @@ _TOKEN = re.compile(
 _INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*(?:"([^"\n]+)"|<([^>\n]+)>|(\S+))', re.MULTILINE)
 
 
+@functools.cache  # Several checks read each file.
 def blank(text, keep_strings=False):
     """The text with comments, and strings unless kept, replaced by spaces: lines and columns stay where they are."""
 

@@ -1,7 +1,9 @@
 """The pytest plugin of tests/process and tests/client. See docs/internals/testing.md, "Tests side by side"."""
 
 import os
+import pathlib
 import shutil
+import tempfile
 
 import pytest
 
@@ -15,6 +17,16 @@ def pytest_configure(config):
     # Nodes index at niceness 5 and embed at 9. Beside other tests at 0 those threads would hardly run.
     if hasattr(config, "workerinput"):
         os.nice(max(0, 5 - os.nice(0)))
+    else:
+        shared = tempfile.TemporaryDirectory(prefix="troupe-tests-")
+        config.add_cleanup(shared.cleanup)
+        os.environ["TEST_SHARED_DIRECTORY"] = shared.name  # The workers inherit it.
+
+
+@pytest.fixture(scope="session")
+def shared_directory():
+    """All workers of a run have the same one. It is removed at the end of the run."""
+    return pathlib.Path(os.environ["TEST_SHARED_DIRECTORY"])
 
 
 def pytest_collection_modifyitems(items):

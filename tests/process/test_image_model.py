@@ -18,7 +18,8 @@ def test_a_new_container_gets_the_better_model(tmp_path):
 
     (tmp_path / MODEL_DIR.name).symlink_to(MODEL_DIR)
     subprocess.run(["sh", "-c", find_and_relocate(r"RUN (.*\.toml)\n", "deploy/Dockerfile")], check=True, timeout=30)
-    arguments = find_and_relocate(r"docker run .* troupe (.*)", "docs/operate/install.md").split()
+    arguments = find_and_relocate(r"docker run .* troupe (.*)", "docs/operate/install.md")
+    arguments = arguments.replace("0.0.0.0", "127.0.0.1").split()
     port, peer_port = free_port(), free_port()
     command = [program("trouped"), *arguments, f"--port={port}", f"--peer-port={peer_port}"]
     node = Process(command, tmp_path / "node.log", {}, tmp_path)

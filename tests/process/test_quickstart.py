@@ -84,6 +84,21 @@ def test_the_progress_of_the_build_is_a_few_lines_in_a_log(checkout):
     assert (checkout.folder / "build/quickstart.log").read_text().count("a remark") == 40
 
 
+@pytest.mark.parametrize("script, shown", [("deploy/install-dependencies", "still working"), ("tools/cmake", "1 of 40")])
+def test_a_silent_step_shows_its_progress_in_a_log(checkout, script, shown):
+    with open(checkout.folder / "deploy/quickstart_lib/progress.sh", "a") as library:
+        library.write("silence_seconds_max=1\n")
+    checkout.script(script, f"""#!/bin/sh
+[ "$1" != --preset ] || exit 0
+echo "[1/40] Building"
+timeout 60 sh -c 'until grep -q "{shown}" said; do sleep 0.1; done'
+exit 1
+""")
+    with open(checkout.folder / "said", "w") as log:
+        assert subprocess.run(**checkout.command(), stdout=log, stderr=log, timeout=120).returncode == 1
+    assert shown in (checkout.folder / "said").read_text()
+
+
 def test_the_progress_of_the_build_is_one_line_on_a_terminal(checkout):
     checkout.script("tools/cmake", BUILD_OF_40_STEPS)
     screen, terminal = pty.openpty()

@@ -57,6 +57,14 @@ TEST_F(first_model_test, the_wait_ends_if_the_leader_sets_no_model) {
   EXPECT_FALSE(waits());
 }
 
+TEST_F(first_model_test, a_follower_that_restarts_under_the_same_leader_does_not_wait) {
+  start();
+  elect();
+  ctx->replay.committed = ctx->core->commit();
+  pass(50);
+  EXPECT_FALSE(waits());
+}
+
 TEST_F(first_model_test, nobody_waits_for_a_model_that_the_cluster_cannot_get) {
   start(true);
   elect();

@@ -1,5 +1,7 @@
 """A new cluster has its embedding model before it answers, and one without a model says how to get it."""
 
+import json
+
 import pytest
 from support.access import ask
 from support.cli import INVALID, OK, Cli, peers
@@ -45,6 +47,17 @@ def test_a_vector_that_arrives_before_the_first_election_is_kept(make_cluster, s
         write = ("POST", "/v1/bulk", b'{"items": [%s]}' % ITEM, {"Content-Type": "application/json"})
         wait_until(lambda: node.request(*write).status != 503, 30, "the write is accepted")
     assert ask(node.wait_ready(), None, "GET /v1/kv/k?vectors=true", status=200)["vector"] == [1, 0]
+
+
+def test_a_vector_is_refused_while_only_a_follower_is_configured_for_it(make_cluster):
+    cluster = make_cluster().start()
+    node = cluster.follower()
+    node.terminate()
+    with open(cluster.config_path, "a") as config:
+        config.write('[embedding]\nprovider = "client"\nname = "mine"\ndimension = 2\n')
+        config.write('[raft]\nelection_timeout_min = "50s"\nelection_timeout_max = "60s"\n')  # It must not lead.
+    refused = ask(node.start().wait_ready(), None, "POST /v1/bulk", {"items": [json.loads(ITEM)]}, 400)
+    assert "does not accept vectors" in refused["detail"]
 
 
 def test_the_server_of_a_checkout_names_the_lines_that_turn_on_the_fetched_model(make_cluster):

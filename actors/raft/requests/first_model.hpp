@@ -28,6 +28,7 @@ private:
 
   const raft_context& ctx_;
   bool expected_ = ctx_.options.models.front().provider != embedding_provider::none;
+  term_t first_term_;           ///< This process has started in it.
   std::optional<deadline> due_; ///< It runs while a leader is known.
 };
 

@@ -10,8 +10,14 @@ std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r) 
   const auto* write = std::get_if<write_request>(&r.body);
   if (!write || write->checks == checked_vectors::none) return std::nullopt;
   const auto decoded = decode_command(write->command.view()).value();
-  const auto fits = check_vectors(std::get<transaction>(decoded.body), write->checks, ctx.facts.collections,
-                                  ctx.options.models.front());
+  // If the leader has not set this node's model, the vectors would be dropped, and only a C++ client would
+  // notice.
+  const auto& configured = ctx.options.models.front();
+  const bool is_unset = configured.clients_make_vectors() && !ctx.facts.has_model &&
+                        write->checks != checked_vectors::of_collections;
+  const auto fits =
+      check_vectors(std::get<transaction>(decoded.body), is_unset ? checked_vectors::all : write->checks,
+                    ctx.facts.collections, is_unset ? embedding_model{} : configured);
   if (fits) return std::nullopt;
   // The cause would tell of collections that the caller cannot see.
   if (auto why = authorize(ctx.facts.access, r.from.caller, std::get<transaction>(decoded.body))) return why;

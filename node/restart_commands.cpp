@@ -18,14 +18,14 @@ std::string start_line_of(const config::node_config& config, const std::vector<s
   return line + shell_line(arguments);
 }
 
-/// Returns a command that moves the directory to a name that is not in use.
-std::string move_aside(std::string directory) {
-  while (directory.size() > 1 && directory.ends_with('/'))
-    directory.pop_back();
-  auto aside = directory + ".old";
+/// Returns a command that renames a file or a directory. For a directory it fails if it is run twice.
+std::string move_aside(std::string path) {
+  while (path.size() > 1 && path.ends_with('/'))
+    path.pop_back();
+  auto aside = path + ".old";
   for (std::error_code shown_by_mv; std::filesystem::exists(aside, shown_by_mv);)
     aside += ".old";
-  return shell_line({"mv", "--", directory, aside});
+  return shell_line({"mv", "-T", "--", path, aside});
 }
 
 } // namespace
@@ -41,8 +41,10 @@ restart_commands restart_commands_of(const config::node_config& config,
   const auto& tls = config.tls;
   const auto identity =
       tls ? " " + shell_line({"--certificate", tls->certificate, "--key", tls->key, "--ca", tls->ca}) : "";
-  return {go_there + move_aside(config.data_dir) + " && { " + start + " & }",
-          [=](const std::string& address) {
+  auto clear = move_aside(config.data_dir);
+  // While that file exists, the flag would leave the new cluster open.
+  if (!config.admin_token_file.empty()) clear += " && " + move_aside(config.admin_token_file);
+  return {go_there + clear + " && { " + start + " & }", [=](const std::string& address) {
             return go_there + "{ " + start + " --join & " + add + " --endpoints " + shell_word(address) +
                    identity + "; }";
           }};

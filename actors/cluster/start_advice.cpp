@@ -27,8 +27,8 @@ start_advice::output start_advice::received_alone(const std::string& from,
   begin("no new cluster forms, because the data directory of this node has a cluster of one from an earlier "
         "start; " +
             node + " goes on alone",
-        "to start afresh, with the data of " + node + " moved aside, stop " + node +
-            " and run: " + commands_.afresh,
+        "to start afresh without the keys and users of " + node +
+            ", and only before any node is added, stop " + node + " and run: " + commands_.afresh,
         out);
   tell(from, out);
   return out;

@@ -15,8 +15,8 @@ WAY_OUT = re.compile(r"(?m)cluster: to (keep the data|start afresh).*, stop node
 
 
 class Trial:
-    def __init__(self, tmp_path, cleanup):
-        self.directory, self.cleanup = tmp_path / "it's a $trial", cleanup
+    def __init__(self, tmp_path, cleanup, *flags):
+        self.directory, self.cleanup, self.flags = tmp_path / "it's a $trial", cleanup, flags
         self.directory.mkdir()
         self.ports = {node: port_with_peer_port() for node in "012"}
         single = self.start("single", "--port", self.ports["0"])
@@ -30,7 +30,7 @@ class Trial:
         wait_until(lambda: all(len(WAY_OUT.findall(log)) >= 3 for log in self.logs()), 30, self.logs)
 
     def start(self, name, *arguments, **variables):
-        command = [program("trouped"), *map(str, arguments)]
+        command = [program("trouped"), *map(str, arguments), *(self.flags if name == "0" else ())]
         process = Process(command, self.directory / f"{name}.log", variables, self.directory)
         self.cleanup.callback(process.kill)
         return process
@@ -39,7 +39,7 @@ class Trial:
         return [process.log(100_000) for process in self.nodes.values()]
 
     def follow(self, wanted):
-        """Runs the commands of one way in another directory, and waits for a cluster of three voters."""
+        """Runs the commands of one way in another directory, and waits until all nodes are ready."""
         for way, node, command in WAY_OUT.findall(self.logs()[-1]):
             if way == wanted:
                 assert self.nodes[node].terminate() == 0
@@ -47,7 +47,7 @@ class Trial:
                 self.cleanup.callback(os.killpg, shell.pid, signal.SIGKILL)
                 assert shell.wait(60) == 0, command
         for port in self.ports.values():
-            wait_until(lambda: ready(port) and voters(port) == 3, 30, self.logs)
+            wait_until(lambda: ready(port), 30, self.logs)
 
 
 def voters(port):
@@ -63,12 +63,23 @@ def trial(tmp_path):
 def test_the_single_node_grows_into_the_cluster_with_its_data(trial):
     trial.follow("keep the data")
     assert http_request(trial.ports["2"], "GET", "/v1/kv/first").body == b"kept"
+    assert voters(trial.ports["0"]) == 3
 
 
 def test_each_node_explains_once_and_a_fresh_start_moves_the_data_aside(trial):
     trial.follow("start afresh")
     assert http_request(trial.ports["0"], "GET", "/v1/kv/first").status == 404
+    assert voters(trial.ports["0"]) == 3
     assert (trial.directory / f"troupe-data/node-{trial.ports['0']}.old/node.id").exists()
     assert len({frozenset(WAY_OUT.findall(log)) for log in trial.logs()}) == 1
     for log in trial.logs():
         assert (log.count("no new cluster forms"), log.count(" warning cluster: ")) == (1, 4), log
+
+
+def test_a_node_that_creates_its_administrator_does_so_again_after_a_fresh_start(tmp_path):
+    token = tmp_path / "admin.token"
+    with contextlib.ExitStack() as cleanup:
+        trial = Trial(tmp_path, cleanup, "--admin-token-file", token)
+        wait_until(token.exists, 30, trial.logs)
+        trial.follow("start afresh")
+        wait_until(lambda: http_request(trial.ports["0"], "GET", "/v1/kv/first").status == 401, 30, trial.logs)

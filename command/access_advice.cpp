@@ -42,6 +42,7 @@ std::vector<std::string> prefix_warnings(const access_role& role) {
       why += "; a comma makes no list, so give each prefix separately";
     if (prefix.find('*') != std::string_view::npos)
       why += "; * is no wildcard, and a prefix needs none to include all keys that begin with it";
+    if (prefix == "*") why += "; all keys are the empty prefix, or --read-all and --write-all";
     if (!why.empty()) warnings.push_back(quoted_key(prefix) + " is one literal prefix" + why);
   }
   return warnings;

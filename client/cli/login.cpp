@@ -10,10 +10,11 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <csignal>
+#include <cstdio>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <iostream>
 
 namespace troupe::client {
 
@@ -90,12 +91,20 @@ std::optional<std::string> ask_hidden(const char* prompt) {
   termios shown{};
   if (::tcgetattr(STDIN_FILENO, &shown) != 0) return std::nullopt;
   auto hidden = shown;
-  hidden.c_lflag = (hidden.c_lflag & ~tcflag_t{ECHO}) | ECHONL;
+  // Ctrl-C ends the line instead of the program, so that the echo is turned on again first.
+  hidden.c_lflag = (hidden.c_lflag & ~tcflag_t{ECHO | ISIG}) | ECHONL;
+  hidden.c_cc[VEOL] = shown.c_cc[VINTR];
   ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &hidden);
   std::fputs(prompt, stderr);
   std::string line;
-  std::getline(std::cin, line);
+  auto next = std::getchar();
+  for (; next != EOF && next != '\n' && next != shown.c_cc[VINTR]; next = std::getchar())
+    line += static_cast<char>(next);
   ::tcsetattr(STDIN_FILENO, TCSANOW, &shown);
+  if (next == shown.c_cc[VINTR]) {
+    std::raise(SIGINT);
+    line.clear();
+  }
   return line;
 }
 
@@ -130,12 +139,18 @@ exit_code run_login(const login_arguments& o) {
     if (without)
       return say(o,
                  {failure_kind::invalid, endpoint + " needs no token; name client ports with --endpoints"});
-    if (without.error().kind != failure_kind::unauthenticated) return say(o, without.error());
+    if (without.error().kind != failure_kind::unauthenticated)
+      return say(o, {without.error().kind, "login needs each of --endpoints, and " + endpoint +
+                                               " has failed: " + without.error().detail});
     refusals.push_back(without.error());
   }
   const auto token = !o.user.empty()          ? log_in_by_password(o, refusals.front())
                      : o.client.token.empty() ? ask_for_token()
                                               : o.client.token;
+  if (!token && token.error().kind == failure_kind::unauthenticated) {
+    report(o, to_string(token.error().kind), token.error().detail); // say() would advise this very command.
+    return exit_code::denied;
+  }
   if (!token) return say(o, token.error());
   options.token = *token;
   for (const auto& endpoint : o.endpoints)

@@ -44,7 +44,8 @@ result<std::string> http_url_of(const cli_options& o, const std::string& endpoin
 
 result<std::string> token_for_password(const cli_options& o, std::string url, const std::string& user,
                                        const std::string& password) {
-  if (url.ends_with('/')) url.pop_back();
+  for (const std::string_view end : {"/", "/v1/login"})
+    if (url.ends_with(end)) url.resize(url.size() - end.size());
   if (url.find("://") == std::string::npos) url.insert(0, o.client.tls ? "https://" : "http://");
   http_port_client http{o.client};
   const auto answer = post_login(

@@ -27,7 +27,7 @@ result<std::array<json_node*, N>> members(json_node& node, const std::array<std:
     const auto& name = node.names[i];
     const auto place = std::find(known.begin(), known.end(), name);
     if (place == known.end())
-      return wrong(where, "\"" + name + "\" is not known here" + advice_for_name(name, known));
+      return wrong(where, "\"" + name + "\" is not known here" + advice_for_names(node.names, known));
     auto& member = found[static_cast<std::size_t>(place - known.begin())];
     if (member) return wrong(where, "\"" + name + "\" is given twice");
     member = &node.children[i];

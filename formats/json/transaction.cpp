@@ -139,7 +139,10 @@ result<transaction> read_txn_at(json_node& root, const std::string& place, const
   auto read =
       read_each(compares, path + "compare", [&](json_node& node, const std::string& where) -> result<void> {
         auto condition = read_compare(node, where);
-        if (!condition) return condition.error();
+        if (!condition)
+          return error{condition.error().code,
+                       condition.error().detail +
+                           R"(; an example: {"key": "a", "target": "value", "op": "==", "value": 1})"};
         write.compares.push_back(std::move(*condition));
         return {};
       });

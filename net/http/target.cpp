@@ -85,9 +85,13 @@ std::optional<std::string_view> http_target::parameter(std::string_view name) co
 result<void> http_target::allow(std::span<const std::string_view> known) const {
   for (auto it = parameters.begin(); it != parameters.end(); ++it) {
     const auto& name = it->first;
-    if (std::find(known.begin(), known.end(), name) == known.end())
+    if (std::find(known.begin(), known.end(), name) == known.end()) {
+      std::vector<std::string> given;
+      for (const auto& parameter : parameters)
+        given.push_back(parameter.first);
       return error{errc::invalid_argument,
-                   "there is no query parameter \"" + name + "\" here" + advice_for_name(name, known)};
+                   "there is no query parameter \"" + name + "\" here" + advice_for_names(given, known)};
+    }
     const auto same = [&](auto& other) { return other.first == name; };
     if (std::any_of(parameters.begin(), it, same))
       return error{errc::invalid_argument, "the query parameter \"" + name + "\" is given twice"};

@@ -132,7 +132,8 @@ std::shared_ptr<opened> open_socket(const dial_request& to, name_resolver& names
 /// Says what answers at an address without a handshake, where CAF's error names only the step that failed.
 std::string describe(port_protocol found, bool with_tls) {
   switch (found) {
-  case port_protocol::http: return " is an HTTP port; the peer port of the node is needed";
+  case port_protocol::http:
+    return " is an HTTP port; the peer port of the node is needed, which by default is 1000 lower";
   case port_protocol::tls:
     if (!with_tls) return " is a port with TLS; a certificate, its key and the cluster's CA are needed";
     break;

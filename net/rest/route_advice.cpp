@@ -24,20 +24,22 @@ constexpr guessed_route guessed_routes[]{
      "list them with GET /v1/kv?prefix=NAME/, and use one with GET /v1/kv/NAME/ID, or with PUT, PATCH or "
      "DELETE there"},
     {" collections collection indexes index settings ",
-     "create or change a collection of the keys NAME/... with PUT /v1/collections/NAME "
-     "and its settings as JSON, such as {}; list all with GET /v1/collections"},
+     "create or replace a collection of the keys NAME/... with PUT /v1/collections/NAME "
+     "and its settings as JSON, such as {}; GET and DELETE work there too, and GET /v1/collections lists "
+     "all"},
     {" incr incrby increment decr ", R"(count with POST /v1/incr and {"key": KEY, "by": 1})"},
     {" expire ttl persist ",
      R"(set a TTL with POST /v1/touch and {"key": KEY, "ttl": "60s"}, or with PUT /v1/kv/KEY?ttl=60s)"},
     {" kv keys key get set put range scan ",
-     "write a key with PUT /v1/kv/KEY and its value as the body, read it with GET /v1/kv/KEY, and list keys "
-     "with GET /v1/kv?prefix=PREFIX"},
+     "write a key with PUT /v1/kv/KEY and its value as the body; GET and DELETE work there too, and for many "
+     "keys at /v1/kv?prefix=PREFIX"},
+    {" mget ", R"(read several keys with POST /v1/txn and {"success": [{"get": {"key": KEY}}]})"},
     {" batch mset _bulk ",
      R"(write many keys with POST /v1/bulk and {"items": [{"key": KEY, "value": VALUE}]})"},
     {" watch subscribe ", "follow changes with GET /v1/watch?key=KEY or GET /v1/watch?prefix=PREFIX"},
     {" lease grant ", R"(grant a lease with POST /v1/leases and {"ttl": "60s"})"},
-    {" lock locks ",
-     "take a lock with PUT /v1/kv/KEY?ttl=60s and the header If-None-Match: *, or with a client library"},
+    {" lock locks ", "take a lock with PUT /v1/kv/KEY?ttl=60s, the header If-None-Match: * and your name as "
+                     "the body, or with a client library"},
     {" status stats info version members nodes ", "read the status and the members with GET /v1/cluster"},
     {" health ping ", "probe a node with GET /healthz or GET /readyz"},
     {" tasks ", "there are no tasks to wait for: GET /v1/search finds every write that was answered"},
@@ -45,9 +47,12 @@ constexpr guessed_route guessed_routes[]{
 
 /// The last segment that the table knows decides, because it is the most specific one.
 std::string_view guessed_advice(std::span<const std::string> segments) {
-  for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment)
+  for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
+    // What follows /v1/kv/ arrives as one segment, since it is taken for a key.
+    const auto word = " " + segment->substr(segment->rfind('/') + 1) + " ";
     for (const auto& guess : guessed_routes)
-      if (guess.segments.find(" " + *segment + " ") != std::string_view::npos) return guess.advice;
+      if (guess.segments.find(word) != std::string_view::npos) return guess.advice;
+  }
   return {};
 }
 

@@ -23,6 +23,12 @@ TEST_F(http_guesses_test, an_unknown_name_gets_the_one_that_was_meant) {
   EXPECT_THAT(detail_of(put("/v1/kv/a?ex=60", "v"), 400), HasSubstr(R"("ttl"? It has a unit)"));
 }
 
+TEST_F(http_guesses_test, one_error_names_every_unknown_name) {
+  EXPECT_THAT(detail_of(put("/v1/kv/a?ex=60&previous=true&nx=1", "v"), 400),
+              testing::ContainsRegex(R"("ttl".*"nx" is unknown too.*If-None-Match)"));
+  EXPECT_THAT(detail_of(post("/v1/search", R"({"query":"a","size":1})"), 400), HasSubstr(R"(mean "limit"?)"));
+}
+
 TEST_F(http_guesses_test, without_a_fitting_guess_the_allowed_names_are_listed) {
   EXPECT_THAT(detail_of(post("/v1/bulk", R"({"query":1})"), 400),
               HasSubstr(R"(allowed are "items", "delete")"));
@@ -36,6 +42,7 @@ TEST_F(http_guesses_test, an_unknown_route_gets_the_one_that_does_it) {
   EXPECT_THAT(detail_of(get("/v1/collections/films/search"), 404), HasSubstr("/v1/search?collection=NAME"));
   EXPECT_THAT(detail_of(post("/indexes/films/documents", "[]"), 404), HasSubstr("POST /v1/import"));
   EXPECT_THAT(detail_of(post("/v1/leases/7/keepalive", ""), 404), HasSubstr("POST /v1/leases/renew"));
+  EXPECT_THAT(detail_of(post("/v1/kv/visits/incr", ""), 405), HasSubstr("POST /v1/incr"));
   EXPECT_THAT(detail_of(get("/other"), 404), HasSubstr("/v1/bulk, /v1/cluster"));
 }
 

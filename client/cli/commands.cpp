@@ -290,6 +290,12 @@ exit_code run_txn(const batch_arguments& o) {
   return show_change(o, transaction_json(*write, *done), done->succeeded ? exit_code::ok : exit_code::no);
 }
 
+/// Call when no key has the prefix.
+void note_pattern(const scan_arguments& o) {
+  if (o.prefix.find('*') != std::string::npos)
+    report(o, "note", "PREFIX is literal, and * is no wildcard; give only the beginning of the keys");
+}
+
 exit_code run_scan(const scan_arguments& o) {
   client store{o.endpoints, o.client};
   auto left = o.limit.value_or(UINT64_MAX);
@@ -318,6 +324,7 @@ exit_code run_scan(const scan_arguments& o) {
     superseded += static_cast<std::uint64_t>(std::ranges::count_if(page->vectors, &item_vectors::superseded));
     range = next_page(std::move(*range), *page);
   }
+  if (left > 0 && left == o.limit.value_or(UINT64_MAX)) note_pattern(o);
   if (superseded == 0) return exit_code::ok;
   report(o, "vectors-superseded",
          std::to_string(superseded) + " keys were written after the revision of this scan, so their lines "
@@ -332,6 +339,7 @@ exit_code run_count(const scan_arguments& o) {
   if (o.revision) how.at = revision_t{*o.revision};
   const auto done = store.count(o.prefix, how);
   if (!done) return say(o, done.error());
+  if (done->count == 0) note_pattern(o);
   return show(o,
               o.json_output ? count_json(done->count, done->revision) : std::to_string(done->count) + "\n");
 }

@@ -1,6 +1,7 @@
 #include "client/cli/guesses.hpp"
 
 #include "base/ascii.hpp"
+#include "base/utf8.hpp"
 #include "client/cli/options.hpp"
 #include "config/error_text.hpp"
 
@@ -23,7 +24,7 @@ constexpr std::string_view same_meaning[]{
     " patch merge update ",
     " search find query ",
     " incr increment inc incrby ",
-    " bulk import load batch mset ",
+    " bulk import load batch ",
     " txn transaction multi ",
     " touch expire persist ",
     " watch subscribe follow tail observe ",
@@ -68,8 +69,11 @@ constexpr std::pair<std::string_view, std::string_view> guessed_commands[]{
     {"setnx", "put --if-absent"},
     {"setex $ #", "put $ --ttl $s"},
     {"touch $ #", "touch $ --ttl $s"},
-    {"ttl", "get --json"},
     {"decr $", "incr $ -1"},
+    {"decrby $ #", "incr $ -$"},
+    {"hgetall", "get"},
+    {"getset", "put --previous"},
+    {"getdel", "del --previous"},
     {"flushall", "del --all"},
     {"search --semantic", "search --mode semantic"},
     {"search --hybrid", "search --mode hybrid"},
@@ -77,19 +81,41 @@ constexpr std::pair<std::string_view, std::string_view> guessed_commands[]{
     {"version", "--version"},
 };
 
+/// What no single corrected line can do.
+constexpr std::pair<std::string_view, std::string_view> guessed_tasks[]{
+    {" hset hmset hget hdel ",
+     R"(a hash is a JSON value: change it with troupe patch KEY '{"FIELD": "VALUE"}', )"
+     "where null removes a field, and read it with troupe get KEY"},
+    {" lpush rpush lpop rpop blpop brpop lrange sadd smembers zadd ",
+     "a list or a set is the keys of a prefix, in their order: add with troupe put NAME/ID VALUE, "
+     "list with troupe scan NAME/, and take one with troupe del --previous NAME/ID"},
+    {" mset ", R"(pipe lines such as {"key": "a", "value": 1} into troupe bulk)"},
+    {" mget ", R"(pipe {"success": [{"get": {"key": "a"}}, {"get": {"key": "b"}}]} into troupe txn, )"
+               "or use troupe scan PREFIX"},
+    {" ttl pttl ", "troupe get --json KEY shows the time that is left, as ttl_ms"},
+    {" publish ", "write with troupe put KEY VALUE, and listen with troupe watch PREFIX"},
+    {" elect ", "run a program in one place at a time with troupe lock NAME -- COMMAND"},
+    {" auth --user --password ", "log in with troupe login --user NAME, which reads the password from "
+                                 "standard input; set one with troupe user put NAME --password-file FILE"},
+    {" --host --port -p --url ", "name nodes by their peer ports, as in --endpoints localhost:7000"},
+};
+
+bool has_name(std::string_view names, const std::string& name) {
+  return names.find(" " + CLI::detail::to_lower(name) + " ") != std::string_view::npos;
+}
+
 /// Returns the one of `known` that has the same meaning as the word, or a similar spelling, or else an empty
 /// string.
 std::string meant_name(const std::string& word, const word_list& known) {
-  const auto contains = [](std::string_view names, const std::string& name) {
-    return names.find(" " + CLI::detail::to_lower(name) + " ") != std::string_view::npos;
-  };
   for (const auto names : same_meaning)
     for (const auto& name : known)
-      if (contains(names, word) && contains(names, name)) return name;
-  // Redis makes other commands by adding a letter, so hdel is no typo of del.
+      if (has_name(names, word) && has_name(names, name)) return name;
+  // Redis makes other commands by adding a letter, so hget is no typo of get. And no typo should lead to a
+  // deletion.
   std::vector<std::string_view> names;
   for (const auto& name : known)
-    if (!word.empty() && ascii::to_lower(word.front()) == name.front()) names.emplace_back(name);
+    if (!word.empty() && ascii::to_lower(word.front()) == name.front() && name != "del")
+      names.emplace_back(name);
   return std::string{config::nearest(word, names)};
 }
 
@@ -113,7 +139,7 @@ std::optional<word_list> translated(word_list words, std::string_view theirs, st
   auto meant = CLI::detail::split(std::string{ours}, ' ');
   std::size_t next = 0;
   for (auto& word : meant)
-    if (word.starts_with('$')) word.replace(0, 1, taken.at(next++));
+    if (const auto at = word.find('$'); at != std::string::npos) word.replace(at, 1, taken.at(next++));
   meant.insert(meant.end(), words.begin(), words.end());
   return meant;
 }
@@ -161,6 +187,16 @@ word_list corrected(const CLI::App& app, word_list words) {
   return words;
 }
 
+/// Whether the line that `app` has parsed would do something else than the user thinks, or cannot be printed
+/// as it is.
+bool would_mislead(const CLI::App& app, const word_list& line) {
+  const auto text = CLI::detail::join(line, " ");
+  if (!is_utf8(text) || config::printable(text, text.size()) != text) return true;
+  // etcdctl takes NAME:PASSWORD.
+  const auto* name = app.got_subcommand("user") ? chosen_command(app).get_option_no_throw("NAME") : nullptr;
+  return name && CLI::detail::join(name->results()).find(':') != std::string::npos;
+}
+
 bool is_valid_line(CLI::App& app, const word_list& line) {
   std::vector<const char*> arguments;
   for (const auto& word : line)
@@ -183,6 +219,12 @@ std::string meant_command(const CLI::App& parent, const std::string& word) {
   return meant_name(word, names);
 }
 
+std::string advice_for_task(const std::string& word) {
+  for (const auto& [names, advice] : guessed_tasks)
+    if (has_name(names, word.substr(0, word.find('=')))) return std::string{advice};
+  return {};
+}
+
 std::optional<word_list> meant_line(CLI::App& app, word_list line) {
   constexpr int mistakes_max = 4;
   for (int mistakes = 0; mistakes < mistakes_max; ++mistakes) {
@@ -191,7 +233,7 @@ std::optional<word_list> meant_line(CLI::App& app, word_list line) {
     const auto meant = corrected(app, {command, line.end()});
     line.erase(command, line.end());
     line.insert(line.end(), meant.begin(), meant.end());
-    if (is_valid_line(app, line)) return line;
+    if (is_valid_line(app, line)) return would_mislead(app, line) ? std::nullopt : std::optional{line};
   }
   return std::nullopt;
 }

@@ -1,6 +1,7 @@
 #include "client/cli/usage.hpp"
 
 #include "client/cli/guesses.hpp"
+#include "client/cli/options.hpp"
 #include "program/shell_words.hpp"
 
 #include <string_view>
@@ -42,7 +43,17 @@ usage_error unknown_command(const CLI::App& parent, const std::string& word) {
   return {answer + "; did you mean " + path_of(parent) + " " + meant + "?"};
 }
 
-usage_error usage_error_of(const CLI::App& app, const CLI::ParseError& error) {
+/// `first` is the word in the place of the command.
+usage_error usage_error_of(const CLI::App& app, const CLI::ParseError& error, const std::string& first) {
+  if (const auto extra = app.remaining(true); !extra.empty()) {
+    if (const auto advice = advice_for_task(extra.front());
+        !advice.empty() && (extra.front() == first || extra.front().starts_with('-')))
+      return {"not expected: " + extra.front(), "; " + advice};
+    // The parser skips an unknown command, and may have taken one of its arguments for another.
+    if (extra.front() == first &&
+        app.get_subcommands([&](auto* one) { return one->get_name() == first; }).empty())
+      return unknown_command(app, first);
+  }
   const auto& last = chosen_command(app);
   std::string unexpected;
   for (auto& word : app.remaining(true)) {
@@ -70,11 +81,17 @@ bool asks_for_json(int argc, char** argv) {
 
 std::string explain(CLI::App& app, const CLI::ParseError& error, std::vector<std::string> line,
                     const std::vector<std::string>& rest) {
-  const auto wrong = usage_error_of(app, error);
+  const auto first = find_command(app, line.begin() + 1, line.end());
+  const auto wrong = usage_error_of(app, error, first == line.end() ? "" : *first);
   auto meant = meant_line(app, std::move(line));
   if (!meant) return wrong.what + wrong.advice;
   meant->insert(meant->end(), rest.begin(), rest.end());
-  return wrong.what + (wrong.what.ends_with('?') ? " Try: " : "; try: ") + shell_line(*meant);
+  // The description warns if the command does more than its namesake, such as replacing what exists.
+  const auto& command = chosen_command(app);
+  const auto description = command.get_description();
+  const auto purpose = command.get_parent() ? description.substr(0, description.find('\n')) : "go on";
+  return wrong.what + (wrong.what.ends_with('?') ? " To " : "; to ") + purpose +
+         ", try: " + shell_line(*meant);
 }
 
 result<std::string> help_for(const CLI::App& app, const std::vector<std::string>& words) {

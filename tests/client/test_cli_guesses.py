@@ -1,6 +1,5 @@
 """What users of redis-cli and etcdctl type first is refused with the command that they meant, ready to paste."""
 
-import re
 import shlex
 
 import pytest
@@ -31,11 +30,13 @@ def error_of(line):
 ])
 def test_the_error_ends_with_the_command_that_was_meant(typed, meant):
     said = error_of(typed)
-    assert shlex.split(re.split(r"(?i) try: ", said)[-1])[1:] == shlex.split(meant), said
+    assert shlex.split(said.split(", try: ")[-1])[1:] == shlex.split(meant), said
 
 
 @pytest.mark.parametrize("typed, listed", [
-    ("hdel a", "the commands are put, get, "),
+    ("det a", "the commands are put, get, "),
+    ("rpush status a", "troupe put NAME/ID VALUE"),
+    ("--user ada:secret get a", "troupe login --user NAME"),
     ("lease", "the commands are grant, "),
     ("del a b", "troupe del takes KEY, --if-revision, "),
     ("snapshot now", "troupe snapshot takes no arguments"),
@@ -49,3 +50,17 @@ def test_a_role_is_stored_with_a_warning_if_a_prefix_looks_like_a_list_or_a_patt
     code, _, said = cli("role", "put", "r", "--read", prefix)
     assert code == OK and f'warning: "{prefix}" is one literal prefix' in said
     assert f'read="{prefix}"'.encode() in cli("role", "list")[1]
+
+
+def test_a_suggestion_says_what_it_does_and_never_misleads():
+    assert "create or replace a role, try: " in error_of("role add r")
+    assert "did you mean troupe put?" in error_of("set token abc")
+    for typed in ("user add ada:secret", "search a '\x1b'"):
+        assert "try: " not in error_of(typed)
+
+
+@pytest.mark.parametrize("command", ["scan", "count"])
+def test_a_pattern_that_finds_nothing_gets_a_note(cli, command):
+    cli.ok("put", "star*", "v")
+    cli.ok(command, "star*")
+    assert "* is no wildcard" in cli(command, "st*")[2]

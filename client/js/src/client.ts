@@ -3,7 +3,7 @@ import { Memory } from "./attempts.js";
 import { backupIn, type BackupStatus, type ClusterStatus, Members } from "./cluster.js";
 import { Collections } from "./collections.js";
 import { InvalidRequest } from "./errors.js";
-import { refuseCallback } from "./guesses.js";
+import { refuseCallback, refuseGuessedMethods } from "./guesses.js";
 import { camelCased } from "./json.js";
 import { Holdings, type Lease } from "./lease.js";
 import * as leases from "./leases.js";
@@ -269,3 +269,5 @@ export class Client extends Store {
     return answer;
   }
 }
+
+refuseGuessedMethods(Client.prototype);

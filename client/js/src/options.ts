@@ -1,7 +1,7 @@
 // Checks of arguments, for programs that no compiler has checked.
 
 import { InvalidRequest } from "./errors.js";
-import { refuseGuessedOption } from "./guesses.js";
+import { refuseGuessedOptions } from "./guesses.js";
 import type { Int64 } from "./values.js";
 
 /** Milliseconds, or a text such as "500ms", "30s", "5m", "2h" or "7d". */
@@ -28,12 +28,12 @@ const UNITS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000,
 /** Refuses other names than these and `signal`: a misspelt condition or bound must not be ignored. */
 export function checkNames(options: unknown, ...names: string[]): void {
   if (typeof options === "function") throw new InvalidRequest("this method takes no callback: await its result");
-  if (typeof options === "string") refuseGuessedOption(options, names);
+  if (typeof options === "string") refuseGuessedOptions([options], names);
   if (typeof options !== "object" || options === null)
     throw new InvalidRequest(`options are an object with ${names.join(", ") || "signal"}, not ${String(options)}`);
   const unknown = Object.keys(options).find((name) => name !== "signal" && !names.includes(name));
   if (unknown === undefined) return;
-  refuseGuessedOption(unknown, names);
+  refuseGuessedOptions(Object.keys(options), names);
   throw new InvalidRequest(`there is no option "${unknown}" here, only ${names.join(", ") || "signal"}`);
 }
 

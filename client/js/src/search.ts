@@ -1,7 +1,7 @@
 // The parameters and results of searches.
 
 import { attemptLimit } from "./attempts.js";
-import { refuseGuessedOption } from "./guesses.js";
+import { refuseGuessedOptions } from "./guesses.js";
 import { camelCased, snakeCased } from "./json.js";
 import { type CallOptions, type Duration, durationText, listOf, milliseconds } from "./options.js";
 import { flag, type Request, withJson } from "./protocol.js";
@@ -273,8 +273,8 @@ export function splitHighlight({ text, marks }: Highlight): string[] {
 export function searchInJson(q: string | undefined, parameters: SearchParameters): object {
   const { prefix, facets, vector, like, keys, includeVectors, textFallback, syntax = "plain", ...others } = parameters;
   // The node judges all other names, because it may be newer than this client.
-  for (const [name, value] of Object.entries(others))
-    if (value !== undefined && value !== null) refuseGuessedOption(name, ["limit", "select", "collection"]);
+  const given = Object.entries(others).flatMap(([name, value]) => (value === undefined || value === null ? [] : name));
+  refuseGuessedOptions(given, ["limit", "select", "collection"]);
   return {
     ...snakeCased(others),
     q,

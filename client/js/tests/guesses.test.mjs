@@ -18,7 +18,7 @@ describe("the habits of other clients", LIMIT, () => {
     [(db) => db.get("a", work), /no callback: await its result/],
     [(db) => db.set("a", 1, { EX: 60 }), /use \{ ttl: "60s" \}/],
     [(db) => db.set("a", 1, "EX", 60), /use \{ ttl: "60s" \}/],
-    [(db) => db.set("a", 1, { NX: true }), /use \{ ifAbsent: true \}/],
+    [(db) => db.set("a", 1, { EX: 1, NX: true }), /ttl.*use \{ ifAbsent: true \}/],
     [(db) => db.delete("a", { NX: true }), /only ifRevision$/],
     [(db) => db.watch("a", { startRevision: 1 }), /use \{ fromRevision: /],
     [() => new Client("a", { apiKey: "k" }), /use \{ token: /],
@@ -31,6 +31,13 @@ describe("the habits of other clients", LIMIT, () => {
       await assert.rejects(async () => call(new Client(server.address)), { name: "InvalidRequest", message });
       assert.deepEqual(server.requests, []);
     });
+
+  it("names troupe's method for a guessed one, which a program may still define", () => {
+    const db = new Client();
+    assert.throws(() => db.del("a"), { name: "TypeError", message: /use await db\.delete\(key\)/ });
+    db.put = () => 1;
+    assert.equal(db.put(), 1);
+  });
 
   it("leaves it to the node to judge other options of a search", async (t) => {
     const server = await scripted(t, json({ hits: [], total: 0 }));

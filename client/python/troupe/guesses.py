@@ -25,6 +25,8 @@ METHODS = {
     "mset add_documents": "await db.bulk_set({key: value})",
     "keys scan_iter": "[key async for key in db.scan(prefix, keys_only=True)]",
     "get_prefix get_all get_documents items list": "{key: value async for key, value in db.scan(prefix)}",
+    "lpush rpush sadd publish": 'await db.set(f"{name}/{id}", value)',
+    "lpop rpop": 'await db.get_and_delete(f"{name}/{id}")',
     "dbsize": "await db.count()",
     "remove unlink delete_document": "await db.delete(key)",
     "delete_prefix flushdb flushall": "await db.delete_range(prefix)",
@@ -34,7 +36,7 @@ METHODS = {
     "decr decrby": "await db.incr(key, -1)",
     "pipeline multi transaction": "await db.txn(success=[troupe.Put(key, value)])",
     "watch_prefix add_watch_callback subscribe pubsub": "async for event in db.watch(prefix): ...",
-    "index": "await db.search(text, collection=name)",
+    "index": 'await db.set(f"{name}/{id}", document); await db.search(text, prefix=f"{name}/")',
     "create_index create_collection": "await db.put_collection(name)",
     "delete_index delete_collection": "await db.remove_collection(name)",
     "ping info status health": "await db.cluster()",
@@ -77,20 +79,26 @@ def no_attribute(client: type, name: str) -> AttributeError:
         return AttributeError(f"{message}; {_nearest_or_all(name, 'methods', methods)}")
     if not hasattr(client, "__aenter__"):
         way = way.replace("await ", "").replace("async ", "")
-    return AttributeError(f"{message}; use {way}")
+    error = AttributeError(f"{message}; use {way}")
+    error.name = ""  # Otherwise Python adds a guess of its own, which contradicts this one.
+    return error
 
 
 def _add_hint(error: TypeError, method: Callable[..., Any], keywords: Iterable[str]) -> None:
     allowed = list(inspect.signature(method).parameters)[1:]
-    name = next((one for one in keywords if one not in allowed), None)
-    if name is not None:
+    hints = []
+    for name in (one for one in keywords if one not in allowed):
         way = _look_up(KEYWORDS, name)
         hint = f"use {way}" if way.partition("=")[0] in allowed else _nearest_or_all(name, "arguments", allowed)
-        error.args = (f"{method.__qualname__}() got an unexpected keyword argument {name!r}; {hint}",)
+        hints.append(f"{name!r}; {hint}")
+    if hints:
+        error.args = (f"{method.__qualname__}() got an unexpected keyword argument {'; also '.join(hints)}",)
+    elif f"{method.__name__}() takes " in str(error):
+        error.args = (f"{error}; give options as keyword arguments, or a dict of them as **options",)
 
 
 def with_keyword_hints(method: Method) -> Method:
-    """Adds a hint to the TypeError for an unknown keyword argument. The method must not take ``**keywords``."""
+    """Adds a hint to the TypeError for wrong arguments. The method must not take ``**keywords``."""
 
     def call(*arguments: Any, **keywords: Any) -> Any:
         try:

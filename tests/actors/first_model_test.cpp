@@ -60,7 +60,7 @@ TEST_F(first_model_test, the_wait_ends_if_the_leader_sets_no_model) {
 TEST_F(first_model_test, a_follower_that_restarts_under_the_same_leader_does_not_wait) {
   start();
   elect();
-  ctx->replay.committed = ctx->core->commit();
+  ctx->replay.committed = index_t{2};
   pass(50);
   EXPECT_FALSE(waits());
 }

@@ -10,7 +10,8 @@ void first_model::time_passed() {
   if (!first_term_ && ctx_.core) first_term_ = ctx_.core->term();
   if (!expected_ || !ctx_.has_leader()) return due_.reset();
   // A leader from before this node's restart has had its time, so a rolling restart is not held up.
-  if (ctx_.replay.committed && ctx_.core->term() == first_term_ && !ctx_.leads()) expected_ = false;
+  const bool restarted = ctx_.replay.committed > index_t{1}; // A new log begins with the membership.
+  if (restarted && ctx_.core->term() == first_term_ && !ctx_.leads()) expected_ = false;
   if (!due_) due_ = ctx_.due_in(patience_ms);
   if (!due_->passed(ctx_.now_ms)) return;
   if (is_awaited() && ctx_.facts.applied >= ctx_.core->commit())

@@ -2,9 +2,13 @@
 
 import contextlib
 import json
+import pty
 import resource
 import shutil
+import signal
 import socket
+import subprocess
+import termios
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -114,6 +118,19 @@ def test_a_password_travels_without_the_tls_of_the_client_port_only_on_request(c
     assert f"--url {url}" in eve.refused("login", "--user", "eve", stdin=b"a long password", code=INVALID)
     eve.ok("login", "--user", "eve", "--url", url, stdin=b"a long password")
     assert eve.ok("whoami").startswith(b"eve")
+
+
+def test_an_interrupted_login_turns_the_echo_on_again(cluster):
+    eve = cli(cluster, None)
+    keyboard, terminal = pty.openpty()
+    command = ["env", "--default-signal=INT", "setsid", "--ctty", *eve.command("login")]
+    with subprocess.Popen(command, stdin=terminal, stderr=subprocess.PIPE, env=eve.environment) as login:
+        with open(keyboard, "wb", 0) as keys, open(terminal, "rb", 0):
+            assert login.stderr.read(7) == b"Token: "
+            assert not termios.tcgetattr(keys)[3] & termios.ECHO
+            keys.write(b"half\x03")
+            assert login.wait(30) == -signal.SIGINT
+            assert termios.tcgetattr(keys)[3] & termios.ECHO
 
 
 def test_a_backup_needs_its_permission(cluster, tmp_path):

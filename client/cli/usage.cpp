@@ -16,15 +16,21 @@ std::string path_of(const CLI::App& command) {
 }
 
 /// Lists the commands, or else the arguments and options, that may follow a command.
-std::string what_is_allowed(const CLI::App& command) {
+std::string what_it_takes(const CLI::App& command) {
   std::vector<std::string> names;
   for (const auto* inner : command.get_subcommands({}))
     names.push_back(inner->get_name());
-  if (!names.empty()) return "; the commands are " + CLI::detail::join(names, ", ");
+  if (!names.empty()) return "has the commands " + CLI::detail::join(names, ", ");
   for (const auto* option : command.get_options())
     if (option != command.get_help_ptr()) names.push_back(option->get_name());
-  return "; " + path_of(command) + " takes " +
-         (names.empty() ? "no arguments" : CLI::detail::join(names, ", "));
+  return "takes " + (names.empty() ? "no arguments" : CLI::detail::join(names, ", "));
+}
+
+std::string what_is_allowed(const CLI::App& command) {
+  const auto* several = command.get_name() == "del"
+                            ? R"(; for several keys, pipe {"delete": ["a", "b"]} into troupe bulk)"
+                            : "";
+  return "; " + path_of(command) + " " + what_it_takes(command) + several;
 }
 
 struct usage_error {
@@ -40,7 +46,8 @@ usage_error unknown_command(const CLI::App& parent, const std::string& word) {
   const auto answer = "there is no command \"" + word + "\"";
   const auto meant = meant_command(parent, word);
   if (meant.empty()) return {answer, what_is_allowed(parent) + see_help(parent)};
-  return {answer + "; did you mean " + path_of(parent) + " " + meant + "?"};
+  return {answer + "; did you mean " + path_of(parent) + " " + meant + "?",
+          " It " + what_it_takes(*parent.get_subcommand(meant))};
 }
 
 /// `first` is the word in the place of the command.

@@ -34,11 +34,13 @@ def test_the_error_ends_with_the_command_that_was_meant(typed, meant):
 
 
 @pytest.mark.parametrize("typed, listed", [
-    ("det a", "the commands are put, get, "),
+    ("det a", "has the commands put, get, "),
     ("rpush status a", "troupe put NAME/ID VALUE"),
     ("--user ada:secret get a", "troupe login --user NAME"),
-    ("lease", "the commands are grant, "),
+    ("lease", "has the commands grant, "),
     ("del a b", "troupe del takes KEY, --if-revision, "),
+    ("del a b", "into troupe bulk"),
+    ("export -o file", "did you mean troupe scan? It takes PREFIX, "),
     ("snapshot now", "troupe snapshot takes no arguments"),
 ])
 def test_without_a_guess_the_error_lists_what_is_allowed(typed, listed):

@@ -59,6 +59,7 @@ def test_every_suggested_keyword_belongs_to_a_method_that_gives_hints(kind):
     (lambda db: db.set("k", 1, ttl=1, nx=True), "'nx'; use if_absent=True"),
     (lambda db: db.set("k", 1, ex=1, nx=True), "'ex'; use ttl=.*; also 'nx'; use if_absent"),
     (lambda db: db.search("a", {"limit": 2}), "give options as keyword arguments"),
+    (lambda db: db.delete("a", "b"), "use bulk_delete"),
     (lambda db: db.search(query="a"), "'query'; use q="),
     (lambda db: db.search("a", hitsPerPage=5), "'hitsPerPage'; use limit="),
     (lambda db: db.search("a", filters="n>1"), "did you mean 'filter'"),

@@ -121,6 +121,7 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         answer = self._call_with(lease, protocol.touch(key, ttl, lease))
         return not protocol.is_absent(answer) and bool(protocol.field(protocol.json_in(answer), "found"))
 
+    @with_keyword_hints
     def delete(self, key: Key, *, if_revision: Optional[int] = None) -> bool:
         """Deletes a key. Returns whether it existed. ``if_revision`` is that of ``set``."""
         answer = self._transport.call(protocol.delete(key, if_revision))

@@ -94,7 +94,8 @@ def _add_hint(error: TypeError, method: Callable[..., Any], keywords: Iterable[s
     if hints:
         error.args = (f"{method.__qualname__}() got an unexpected keyword argument {'; also '.join(hints)}",)
     elif f"{method.__name__}() takes " in str(error):
-        error.args = (f"{error}; give options as keyword arguments, or a dict of them as **options",)
+        several = "; for several keys use bulk_delete(keys)" if method.__name__ == "delete" else ""
+        error.args = (f"{error}; give options as keyword arguments, or a dict of them as **options{several}",)
 
 
 def with_keyword_hints(method: Method) -> Method:

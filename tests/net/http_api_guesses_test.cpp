@@ -51,7 +51,7 @@ TEST_F(http_guesses_test, a_role_warns_of_a_prefix_that_looks_like_a_list_or_a_p
     const auto call = accepted(put("/v1/roles/r", std::move(body), "application/json"));
     return std::string{call.renderer.render(command_result{}).body.view()};
   };
-  EXPECT_EQ(answer_to(R"({"read":["a/","b/"]})"), R"({"applied":true})");
+  EXPECT_EQ(answer_to(R"({"read":["a/","b/"]})"), "{\"applied\":true}\n");
   EXPECT_THAT(answer_to(R"({"read":["a/,b/"]})"), HasSubstr("one literal prefix"));
   EXPECT_THAT(answer_to(R"({"write":["jobs/*"]})"), HasSubstr("* is no wildcard"));
 }

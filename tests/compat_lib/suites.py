@@ -20,7 +20,7 @@ LIMIT_SECONDS = 1800  # of one suite
 GRACE_SECONDS = 1
 # What the earlier tests read of their checkout.
 COPIED = ("client/python", "deploy", "docs", "examples", "tests/client", "tests/crash", "tests/process")
-JAVASCRIPT = ("client/js", "examples/shop", "tests/browser", "tests/typescript", "LICENSE")
+JAVASCRIPT = ("client/js", "examples/shop", "tests/browser", "tests/typescript")
 NODE_TEST = ('node client/js/build.mjs && exec node --test --test-reporter=spec --test-reporter-destination=stdout '
              '--test-reporter=junit --test-reporter-destination=results.xml "$@"')
 # A command line reads snapshots itself, and refuses those of a feature level that it does not know.
@@ -137,7 +137,7 @@ class Run:
         source = earlier_build.parents[1]
         for part in COPIED:
             shutil.copytree(source / part, self.folder / part, ignore=shutil.ignore_patterns("node_modules"))
-        if parts := [part for part in self.suite.with_npm if (source / part).exists()]:
+        if parts := [part for part in ("LICENSE", *self.suite.with_npm) if (source / part).exists()]:
             run(["cp", "--archive", "--parents", *parts, self.folder], source)
         (self.folder / "pytest.ini").touch()  # so that no settings of the surrounding checkout apply
         clients = new_build if self.suite.new_clients else earlier_build

@@ -50,8 +50,13 @@ def remove_files_of_passed_tests(request, tmp_path_factory):
     """
     folder = tmp_path_factory.getbasetemp()
     failed, present = request.session.testsfailed, set(folder.iterdir())
-    yield
-    if request.session.testsfailed == failed:
-        for made in set(folder.iterdir()) - present:
-            if not made.is_symlink():  # pytest's own: to the newest folder of each name
-                shutil.rmtree(made)
+
+    def remove():
+        if request.session.testsfailed == failed:
+            for made in set(folder.iterdir()) - present:
+                if not made.is_symlink():  # pytest's own: to the newest folder of each name
+                    shutil.rmtree(made)
+
+    # The module's first finalizer runs last. This fixture's own would run while a cluster that the last test did not
+    # use is still writing.
+    request.node.addfinalizer(remove)

@@ -85,11 +85,6 @@ const collection* collection_table::of_key(std::string_view key) const {
   return key.starts_with(last->settings.prefix) ? last.get() : nullptr;
 }
 
-bool collection_table::embeds(std::string_view key) const {
-  const auto* found = of_key(key);
-  return !found || found->settings.embeds();
-}
-
 bool collection_table::embeds_like(const collection_table& other, std::string_view key) const {
   if (content_ == other.content_) return true;
   const auto* mine = of_key(key);

@@ -4,6 +4,7 @@
 
 #include "base/ids.hpp"
 #include "command/collection.hpp"
+#include "command/key_policy.hpp"
 #include "command/outcome.hpp"
 
 #include <memory>
@@ -20,6 +21,11 @@ struct collection {
   index_t embedded_since;
 };
 
+/// Returns the policy of the keys of a collection, or for null that of all other keys.
+inline key_policy policy_in(const collection* in) {
+  return in != nullptr ? key_policy{in->settings} : key_policy{};
+}
+
 /// A value that is cheap to copy: copies share their content, which never changes, so they may go to other
 /// threads. Pointers that the functions return are valid until this copy is changed or destroyed.
 class collection_table {
@@ -34,16 +40,16 @@ public:
   /// Null: there is none.
   const collection* named(std::string_view name) const;
   const collection* of_key(std::string_view key) const;
+  key_policy policy_of(std::string_view key) const { return policy_in(of_key(key)); }
 
   /// Whether a collection has a model of its own.
   bool has_models() const { return content_ && content_->models > 0; }
   /// That of the key's collection, or else `of_cluster` itself.
   const embedding_model& model_of(std::string_view key, const embedding_model& of_cluster) const {
-    const auto* found = has_models() ? of_key(key) : nullptr;
-    return found && found->settings.model ? *found->settings.model : of_cluster;
+    return has_models() ? policy_of(key).model(of_cluster) : of_cluster;
   }
   /// Whether the value of this key may be shown to an embedder, and have vectors.
-  bool embeds(std::string_view key) const;
+  bool embeds(std::string_view key) const { return policy_of(key).has_vectors(); }
   /// Whether both tables have the same texts of its value embedded, by the same model.
   bool embeds_like(const collection_table& other, std::string_view key) const;
   /// As collection::embedded_since, for any key.

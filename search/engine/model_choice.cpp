@@ -22,7 +22,7 @@ model_choice choose_model(const search_request& request, std::span<const collect
   };
   std::vector<const collection*> fitting, others;
   for (const auto* one : searched)
-    if (const auto& model = model_of(one, of_cluster); model.dimension != 0 && (!one || one->settings.embed))
+    if (const auto& model = model_of(one, of_cluster); model.dimension != 0 && policy_in(one).has_vectors())
       (fits(model) ? fitting : others).push_back(one);
   const auto* first = !fitting.empty()  ? fitting.front()
                       : !others.empty() ? others.front()

@@ -9,7 +9,7 @@ namespace troupe::search {
 
 /// Null stands for the keys outside of collections, here and below.
 inline const embedding_model& model_of(const collection* in, const embedding_model& of_cluster) {
-  return in && in->settings.model ? *in->settings.model : of_cluster;
+  return policy_in(in).model(of_cluster);
 }
 
 struct model_choice {

@@ -30,19 +30,13 @@ using shared_write = std::shared_ptr<open_write>;
 
 /// The last tick may be much older than the request, and the worker gets the texts before the next one.
 std::int64_t time_of(const embedder_state& s) {
-  return s.options.now_ms ? s.options.now_ms() : s.now_ms;
-}
-
-/// Removes the write from the counters of sync_writes_max and sync_bytes_max.
-void release(embedder_pointer self, const shared_write& w) {
-  --self->state.sync_writes;
-  self->state.sync_bytes -= w->bytes;
+  return s.options.now_ms ? s.options.now_ms() : s.pace.now_ms();
 }
 
 void refuse(embedder_pointer self, const shared_write& w, refusal_kind kind, std::string why,
             std::uint32_t retry_after_ms = 1'000) {
   auto& s = self->state;
-  release(self, w);
+  s.sync.remove(w->bytes);
   s.answers.refuse(w->sink, w->received.id,
                    {kind, kind == refusal_kind::overloaded ? retry_after_ms : 0u, std::move(why)});
   s.answers.flush(static_cast<embedder_actor::base*>(self));
@@ -111,7 +105,7 @@ void propose(embedder_pointer self, const shared_write& w) {
   write_request embedded{encode_command(w->what), false, std::get<write_request>(w->received.body).warnings};
   request_batch batch;
   batch.requests.push_back({w->received.id, w->received.timeout_ms, std::move(embedded), w->received.from});
-  release(self, w);
+  s.sync.remove(w->bytes);
   self->send(caf::actor_cast<raft_actor>(s.raft), std::move(batch), w->sink);
 }
 
@@ -138,13 +132,9 @@ void embed(embedder_pointer self, const shared_write& w, model_shares shares) {
   auto& s = self->state;
   if (shares.empty()) return propose(self, w);
   auto next = shares.extract(shares.begin());
-  // Each model has its share of both limits, so that one that hangs leaves room for the others.
-  const auto& o = s.options;
-  const auto charge = std::max(w->bytes, o.sync_bytes_max / o.sync_writes_max);
-  auto* load = &s.sync_load[next.key()];
-  if (o.write_workers.size() > 1 && *load > 0 && *load + charge > o.sync_bytes_max / o.write_workers.size())
+  const auto worker = next.key()->id();
+  if (!s.sync.add_to_model(worker, w->bytes))
     return refuse(self, w, refusal_kind::overloaded, "too many writes wait for this model; not applied");
-  *load += charge;
   auto& texts = next.mapped().texts;
   texts.deadline_ms = w->deadline_ms;
   texts.role = search::text_role::write;
@@ -152,7 +142,7 @@ void embed(embedder_pointer self, const shared_write& w, model_shares shares) {
   self->request(next.key(), timeout, std::move(texts))
       .then(
           [=, puts = std::move(next.mapped().puts)](embedded_texts& answer) mutable {
-            *load -= charge;
+            self->state.sync.remove_from_model(worker, w->bytes);
             for (std::size_t i = 0; i < puts.size(); ++i) {
               auto& a = answer.attempts[i];
               if (a.result == attempt_result::failed)
@@ -166,7 +156,7 @@ void embed(embedder_pointer self, const shared_write& w, model_shares shares) {
             embed(self, w, std::move(shares));
           },
           [=](const caf::error& why) {
-            *load -= charge;
+            self->state.sync.remove_from_model(worker, w->bytes);
             refuse(self, w, refusal_kind::overloaded, "not applied: " + embedding_failure(why));
           });
 }
@@ -240,10 +230,7 @@ void embed_and_write(embedder_pointer self, embed_writes& batch, const answer_si
     w->deadline_ms = time_of(s) + w->received.timeout_ms;
     // The command and its texts, which are not longer than the command.
     w->bytes = 2 * std::get<write_request>(w->received.body).command.size();
-    ++s.sync_writes;
-    s.sync_bytes += w->bytes;
-    bool full = s.sync_writes > s.options.sync_writes_max || s.sync_bytes > s.options.sync_bytes_max;
-    if (full) {
+    if (!s.sync.add(w->bytes)) {
       refuse(self, w, refusal_kind::overloaded, "too many writes wait for their vectors; not applied");
       continue;
     }

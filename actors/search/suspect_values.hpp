@@ -32,6 +32,10 @@ public:
   void forget(const key_value& value) { suspects_.erase({value.mod_revision, value.key}); }
   void clear() { suspects_.clear(); }
 
+  /// The next batch begins after this value, or else with the oldest one. It is set when all values up to it
+  /// are suspects in their pause.
+  std::pair<revision_t, std::string> skip_to;
+
 private:
   struct suspect {
     unsigned refusals = 0;

@@ -111,6 +111,37 @@ TEST_F(embedder_test, only_a_value_that_is_refused_is_given_up) {
   EXPECT_EQ(machine->changes_after({}, 0).failed, 1U);
 }
 
+TEST_F(embedder_test, a_text_is_embedded_once_although_its_vector_has_to_wait) {
+  constexpr std::uint32_t dimension = 4'096;
+  constexpr int values = 300; // Their vectors do not fit into one proposal.
+  struct counting_model : fake_model {
+    explicit counting_model(int& count) : fake_model(4'096), texts(count) {}
+    result<passage_vectors> embed(std::string_view text) override {
+      texts += text == "paid";
+      return fake_model::embed(text);
+    }
+    int& texts;
+  };
+  int texts = 0;
+  make = [&] { return std::unique_ptr<search::embedder>{std::make_unique<counting_model>(texts)}; };
+  auto o = options_of(test_model("fake@1", dimension));
+  o.batch_values = values;
+  start(o);
+  apply({{}, {}, set_embedding{o.model}});
+  for (int i = 0; i < values; ++i)
+    apply(putting_text(std::to_string(i), "paid"));
+  lead();
+  for (std::int64_t ms = 10'000; ms <= 20'000; ms += 10'000) {
+    const auto first = proposed().at(0);
+    raft.tell(first.sink, answer_batch{{{first.id, refusal{refusal_kind::memory_full, 0, "full"}}}});
+    s.run();
+    tick_to(ms);
+  }
+  EXPECT_EQ(settle().size(), 2U);
+  EXPECT_EQ(machine->pending_vectors(), 0U);
+  EXPECT_EQ(texts, values);
+}
+
 TEST_F(embedder_test, a_model_with_prefixes_waits_for_level_9) {
   auto model = test_model();
   model.query_prefix = "query: ";

@@ -1,0 +1,47 @@
+#pragma once
+
+#include "actors/search/embedder_options.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace troupe {
+
+/// Counts the writes that wait for their vectors before they are proposed, against the limits of the options.
+class sync_budget {
+public:
+  explicit sync_budget(const embedder_options& options) : options_(options) {}
+
+  /// Counts a write in any case, and returns whether it is within the limits.
+  bool add(std::size_t bytes) {
+    bytes_ += bytes;
+    return ++writes_ <= options_.sync_writes_max && bytes_ <= options_.sync_bytes_max;
+  }
+  void remove(std::size_t bytes) {
+    bytes_ -= bytes;
+    --writes_;
+  }
+
+  /// Each model has its share of both limits, so that one that hangs leaves room for the others. Counts the
+  /// write only if it fits.
+  bool add_to_model(std::uint64_t worker, std::size_t bytes) {
+    const auto models = options_.write_workers.size();
+    auto& load = by_model_[worker];
+    if (models > 1 && load > 0 && load + charge_for(bytes) > options_.sync_bytes_max / models) return false;
+    load += charge_for(bytes);
+    return true;
+  }
+  void remove_from_model(std::uint64_t worker, std::size_t bytes) { by_model_[worker] -= charge_for(bytes); }
+
+private:
+  std::size_t charge_for(std::size_t bytes) const {
+    return std::max(bytes, options_.sync_bytes_max / options_.sync_writes_max);
+  }
+
+  const embedder_options& options_;
+  std::size_t writes_ = 0;
+  std::size_t bytes_ = 0;
+  std::map<std::uint64_t, std::size_t> by_model_; ///< The key is the id of the model's worker.
+};
+
+} // namespace troupe

@@ -1,0 +1,39 @@
+#pragma once
+
+#include "command/transaction.hpp"
+
+#include <deque>
+#include <utility>
+
+namespace troupe {
+
+/// Holds the embeddings of one batch until the log has applied them, since an endpoint charges for making
+/// them again. If a value or its model changes meanwhile, applying ignores its embedding.
+class unstored_embeddings {
+public:
+  /// A proposal ends with the embedding that reaches so many bytes of vectors.
+  static constexpr std::size_t proposal_bytes = std::size_t{4} << 20;
+
+  bool empty() const { return waiting_.empty(); }
+  void add(put_embedding_operation made) { waiting_.push_back(std::move(made)); }
+
+  /// Returns the oldest ones, and keeps them.
+  transaction next_proposal() {
+    transaction out;
+    std::size_t bytes = 0;
+    for (auto next = waiting_.begin(); next != waiting_.end() && bytes < proposal_bytes; ++next) {
+      bytes += next->vectors.size();
+      out.success.emplace_back(*next);
+    }
+    proposed_ = std::ssize(out.success);
+    return out;
+  }
+  /// Forgets those of the last proposal.
+  void proposal_ended() { waiting_.erase(waiting_.begin(), waiting_.begin() + std::exchange(proposed_, 0)); }
+
+private:
+  std::deque<put_embedding_operation> waiting_;
+  std::ptrdiff_t proposed_ = 0;
+};
+
+} // namespace troupe

@@ -70,8 +70,8 @@ std::string quoted_answer(std::string_view body, const std::vector<std::string_v
 reply_kind kind_of_status(long status, bool has_retry_after) {
   if (status == 429 || (status >= 500 && has_retry_after)) return reply_kind::limited;
   if (status == 400 || status == 413 || status == 422) return reply_kind::refused;
-  if (status == 500) return reply_kind::failed;
-  return status == 408 || status > 500 ? reply_kind::broken : reply_kind::denied;
+  if (status == 408 || status > 500) return reply_kind::broken;
+  return status > 408 ? reply_kind::failed : reply_kind::denied;
 }
 
 reply_kind kind_of_failure(CURLcode code, bool sent) {

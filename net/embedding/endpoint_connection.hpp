@@ -23,7 +23,7 @@ struct endpoint_reply {
     vectors,
     // An input may be the cause:
     refused,   ///< 400, 413, 422
-    failed,    ///< 500, which is also how llama.cpp refuses a long input
+    failed,    ///< 500, as llama.cpp refuses a long input, or another 4xx above 408, such as 424
     unusable,  ///< 200 without a valid vector for each input
     timed_out, ///< no answer within the timeout of one attempt
     broken,    ///< 408, another 5xx, or the connection ended

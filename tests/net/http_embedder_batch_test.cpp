@@ -54,8 +54,8 @@ protected:
 };
 
 TEST_F(http_embedder_batch, only_the_text_that_is_refused_alone_has_failed) {
-  for (const auto& refusal : {says(400, "no"), says(413, "no"), says(422, "no"), says(500, "no"),
-                              says(200, R"({"data":[{"embedding":[0,0,0]}]})")}) {
+  for (const auto& refusal : {says(400, "no"), says(413, "no"), says(422, "no"), says(424, "no"),
+                              says(500, "no"), says(200, R"({"data":[{"embedding":[0,0,0]}]})")}) {
     service s{{unless(is_poison, refusal)}};
     ASSERT_EQ(outcomes(options(s), poisoned_), "++x++");
     EXPECT_EQ(batch_.outage, "");

@@ -3,6 +3,7 @@
 // Messages of the watch hub, which answers the watches of this node's callers. They stay within a node.
 
 #include "base/deadline.hpp"
+#include "command/collection_table.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
 #include "storage/state/access_table.hpp"
@@ -34,6 +35,7 @@ struct watch_batch {
   storage::access_table access = {};
   /// Set when this node has stopped learning of new writes: the answer to all watches that wait.
   std::optional<refusal> cut_off = std::nullopt;
+  collection_table collections = {};
 };
 
 /// The next step for a watch that is behind.

@@ -43,12 +43,13 @@ bool index_changes::put_all(std::span<storage::key_change> changes) const {
       if (!deliberately(bug::index_misses_deletes)) index.erase(change.key);
       continue;
     }
+    const bool has_vector =
+        index.has_vectors() && change.embedding && change.embedding->outcome == embedding_outcome::embedded;
     if (confirms || index.revision_of(change.key) != change.mod_revision) {
-      index.put(change.key, std::move(change.value), change.type, change.mod_revision);
+      index.put(change.key, std::move(change.value), change.type, change.mod_revision, has_vector);
       if (change.key == synonyms_key) log_synonym_problems(index);
     }
-    if (index.has_vectors() && change.embedding && change.embedding->outcome == embedding_outcome::embedded)
-      put_vectors(index, change);
+    if (has_vector) put_vectors(index, change);
   }
   return true;
 }

@@ -39,6 +39,7 @@ void pull_new(watch_hub_pointer self, revision_t after) {
         if (state.last_pull != pull) return;
         state.pulls_new.reset();
         follow_access(state, batch.access);
+        state.table->use(batch.collections);
         if (state.table->new_events_wanted() == after) state.table->new_events(batch);
         finish_turn(self);
       });
@@ -52,6 +53,7 @@ void pull_past(watch_hub_pointer self, revision_t after) {
       .then([=](const storage::event_batch& batch) {
         self->state.pulls_past.reset();
         follow_access(self->state, batch.access);
+        self->state.table->use(batch.collections);
         self->state.table->past_events(after, *keys, batch);
         finish_turn(self);
       });
@@ -124,6 +126,7 @@ void refuse_cut_off(watch_hub_state& s, const refusal& why) {
 void accept(watch_hub_pointer self, watch_batch& batch) {
   auto& s = self->state;
   follow_access(s, batch.access);
+  s.table->use(batch.collections);
   if (batch.cut_off) refuse_cut_off(s, *batch.cut_off);
   // A watch that does not wait is told the table's revision, which writes of other keys leave behind.
   const bool lags = s.table->new_keys_wanted() != nullptr;

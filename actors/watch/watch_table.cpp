@@ -232,6 +232,12 @@ void watch_table::keep_recent(const storage::event_batch& batch) {
   limit_recent(limits_.recent_bytes_max);
 }
 
+void watch_table::use(const collection_table& collections) {
+  if (!filters_.use(collections)) return;
+  for (auto& [what, group] : groups_)
+    if (group.filter) group.pages.clear();
+}
+
 void watch_table::limit_recent(std::size_t bytes_max) {
   limits_.recent_bytes_max = bytes_max;
   while (recent_bytes_ > bytes_max && recent_.size() > 1) {

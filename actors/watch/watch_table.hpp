@@ -5,7 +5,7 @@
 
 #include "actors/messages/watch_hub_messages.hpp"
 #include "actors/watch/watch_groups.hpp"
-#include "search/engine/value_filter.hpp"
+#include "search/engine/watch_filters.hpp"
 #include "storage/state/change.hpp"
 
 #include <cstdint>
@@ -58,7 +58,7 @@ struct watch_group {
   };
   static constexpr std::size_t pages_max = 8;
 
-  std::optional<search::query_node> filter;
+  std::optional<search::watch_filters::filter> filter;
   std::size_t watches = 0;            ///< that are not answered yet
   std::vector<waiting_watch> waiting; ///< they have seen everything up to the newest event
   std::deque<page> pages;             ///< the newest last
@@ -106,6 +106,9 @@ public:
   /// Forgets the watches for which `ends` returns true. It has to answer them itself.
   void remove_if(const std::function<bool(const watch_selection&, const waiting_watch&)>& ends);
 
+  /// From now on filters read values by these collections, unless newer ones are known.
+  void use(const collection_table& collections);
+
   /// Changes watch_limits::recent_bytes_max.
   void limit_recent(std::size_t bytes_max);
   /// Answers the watches whose time is over, without events.
@@ -135,7 +138,7 @@ private:
   void list_watched_keys();
 
   watch_limits limits_;
-  search::value_filter filters_;
+  search::watch_filters filters_;
   answer_function answer_;
   std::map<watch_selection, watch_group> groups_;
   watch_ranges ranges_;

@@ -20,14 +20,6 @@ constexpr std::size_t erased_at_once = 1'000;
 /// A new engine takes over when no more of its vectors are compared one by one.
 constexpr std::size_t unlinked_at_takeover = 2'000;
 
-std::vector<std::string> searched_names(const collection_settings& settings) {
-  std::vector<std::string> names;
-  for (const auto& field : settings.fields)
-    names.push_back(read_weighted_field(field).name);
-  std::ranges::sort(names);
-  return names;
-}
-
 std::vector<std::string> in_order(std::vector<std::string> names) {
   std::ranges::sort(names);
   return names;
@@ -42,10 +34,6 @@ bool indexed_alike(const collection& a, const collection& b) {
           searched_names(a.settings) == searched_names(b.settings) &&
           html_fields(a.settings) == html_fields(b.settings) &&
           in_order(a.settings.geo) == in_order(b.settings.geo));
-}
-
-std::vector<std::string> infix_names(const collection_settings& settings) {
-  return settings.fields.empty() ? in_order(settings.infix) : std::vector<std::string>{};
 }
 
 /// Whether its condition has more than comparisons.
@@ -136,8 +124,9 @@ std::optional<vector_settings> catalog::graph_for(const embedding_model& model) 
 }
 
 catalog::part catalog::make_part(const collection_table::row& of) {
-  const auto& own = of->settings;
-  if (!own.index) return {of, std::nullopt};
+  const auto policy = policy_in(of.get());
+  const auto& own = policy.analysis();
+  if (!policy.is_indexed()) return {of, std::nullopt};
   auto settings = settings_;
   settings.scope.synonyms_key.clear();
   settings.use = text_use_of(own, settings_);
@@ -268,14 +257,15 @@ void catalog::scanned(const scan_position& asked, std::optional<std::string> nex
     finish_rebuild();
 }
 
-void catalog::put(std::string_view key, blob value, media_type type, revision_t mod_revision) {
+void catalog::put(std::string_view key, blob value, media_type type, revision_t mod_revision,
+                  bool has_vector) {
   note_size(key, value.size());
   auto& owner = engine_to_change(key);
   if (auto* filled = filled_with(key)) {
-    filled->put(key, value, type, mod_revision);
+    filled->put(key, value, type, mod_revision, has_vector);
     if (owner && owner->revision_of(key) == mod_revision) return;
   }
-  if (owner) owner->put(key, std::move(value), type, mod_revision);
+  if (owner) owner->put(key, std::move(value), type, mod_revision, has_vector);
 }
 
 void catalog::erase(std::string_view key) {

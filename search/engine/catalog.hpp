@@ -47,7 +47,8 @@ public:
   /// what next_scan() asks for.
   void scanned(const scan_position& asked, std::optional<std::string> next);
 
-  void put(std::string_view key, blob value, media_type type, revision_t mod_revision);
+  void put(std::string_view key, blob value, media_type type, revision_t mod_revision,
+           bool has_vector = false);
   void erase(std::string_view key);
   /// Nothing also if an engine that is being filled lacks the value.
   std::optional<revision_t> revision_of(std::string_view key) const;
@@ -188,6 +189,8 @@ private:
   bool is_plain(const search_request& request) const {
     return settled_ && parts_.empty() && request.collection.empty();
   }
+  /// A part without an index finds nothing. It leaves a query that does not fit its model to the cluster's.
+  bool takes_query(const part& in, const search_request& request) const;
   /// The part in which all of its keys would be.
   const part& part_for(const search_request& request) const;
   key_ranges without_hidden(const part& in, key_ranges keys) const;

@@ -4,6 +4,7 @@
 #include "command/limits.hpp"
 #include "command/query.hpp"
 #include "search/engine/catalog.hpp"
+#include "search/engine/merged_counts.hpp"
 #include "search/engine/search_context.hpp"
 #include "search/engine/warnings.hpp"
 #include "search/engine/workspace.hpp"
@@ -165,10 +166,17 @@ std::vector<search_source> catalog::sources_of(const key_ranges& keys, const sea
   return sources;
 }
 
+bool catalog::takes_query(const part& in, const search_request& request) const {
+  if (in.index) return true;
+  const auto& own = model_of(in.of.get(), model_);
+  return !request.like &&
+         (request.vector.empty() ? own.nodes_make_vectors() : own.dimension == request.vector.size());
+}
+
 const catalog::part& catalog::part_for(const search_request& request) const {
   const auto* named = table_.named(request.collection);
   const auto& found = part_around(named ? named->settings.prefix : request.prefix);
-  return found.index ? found : rest_;
+  return takes_query(found, request) ? found : rest_;
 }
 
 search_result catalog::unknown_collection(const search_request& request) {
@@ -223,8 +231,12 @@ search_result catalog::search(const search_request& request, const key_ranges* r
   // A search that can find nothing may still be wrong.
   if (sources.empty()) {
     const key_ranges none;
-    return with_warning(
-        (choice.model == &model_ ? rest_ : part_for(request)).index->search(request, &none, space));
+    const auto has_model = [&](const auto& one) {
+      return &model_of(one.second.of.get(), model_) == choice.model;
+    };
+    const auto& chosen = choice.model == &model_ ? rest_ : std::ranges::find_if(parts_, has_model)->second;
+    return with_warning(chosen.index ? chosen.index->search(request, &none, space)
+                                     : merged_counts{request}.sum());
   }
   if (table_.has_models() && request.mode != search_mode::text)
     hide_other_vectors(sources, *choice.model, model_);

@@ -25,12 +25,23 @@ model_choice catalog::model_for(const search_request& request, const key_ranges*
   const bool narrows = std::ranges::any_of(parts, is_listed);
   for (const auto& one : parts)
     if (!narrows || is_listed(one)) searched.push_back(one.in->of.get());
-  if (searched.empty())
-    searched.push_back(keys->empty() && request.collection.empty() ? nullptr : part_for(request).of.get());
+  const bool finds_nothing = searched.empty();
+  if (finds_nothing) {
+    // If the caller can only search collections, its query is for their model even while they are empty.
+    auto outside = *keys;
+    for (const auto& [prefix, one] : parts_) {
+      if (outside.with_prefix(prefix).empty()) continue;
+      if (takes_query(one, request)) searched.push_back(one.of.get());
+      if (readable && !readable->all()) outside = outside.without_prefix(prefix);
+    }
+    if (searched.empty() || !outside.empty())
+      searched = {keys->empty() && request.collection.empty() ? nullptr : part_for(request).of.get()};
+  }
   auto choice = choose_model(request, searched, model_,
                              request.like ? &table_.model_of(*request.like, model_) : nullptr);
   // Keys that find nothing need no choice between models.
-  if (request.keys && !narrows && (!choice.refusal || choice.refusal->part == "collection"))
+  if (((request.keys && !narrows) || (finds_nothing && searched.size() > 1)) &&
+      (!choice.refusal || choice.refusal->part == "collection"))
     return {choice.model};
   return choice;
 }
@@ -40,7 +51,7 @@ bool catalog::meets_no_vector(const search_request& request, const key_ranges* r
   const auto keys = keys_of(request, readable);
   if (!keys) return true;
   // Until a rebuild ends, the old index has the vectors.
-  const auto has_vectors = [](const selected& one) { return !one.in->of || one.in->of->settings.embeds(); };
+  const auto has_vectors = [](const selected& one) { return policy_in(one.in->of.get()).has_vectors(); };
   return !keys->empty() && !table_.embeds(keys->ranges().front().start) &&
          std::ranges::none_of(select(*keys), has_vectors);
 }
@@ -104,12 +115,11 @@ result<std::vector<float>> catalog::vector_like(const std::string& key, const ke
 void catalog::add_passage_texts(search_hit& hit, const pace& pacing) const {
   if (hit.passages.empty()) return;
   std::vector<text_part> parts;
-  if (const auto* in = table_.of_key(hit.key); !model_of(in, model_).clients_make_vectors()) {
+  if (const auto policy = table_.policy_of(hit.key); !policy.model(model_).clients_make_vectors()) {
     pacing.spend(2'000 + 10 * hit.value.size());
     hit.value = hit.value.loaded();
     const document d{hit.key, hit.value.view(), hit.type, hit.mod_revision};
-    parts = in ? embeddable_parts(d, in->settings.embedded_fields, html_fields(in->settings))
-               : embeddable_parts(d, {}, {});
+    parts = embeddable_parts(d, policy.analysis().embedded_fields, html_fields(policy.analysis()));
   }
   hit.passages = passages_with_text(hit.passages, std::move(parts));
 }

@@ -14,6 +14,20 @@ std::vector<std::string> html_fields(const collection_settings& settings) {
   return names;
 }
 
+std::vector<std::string> searched_names(const collection_settings& settings) {
+  std::vector<std::string> names;
+  for (const auto& field : settings.fields)
+    names.push_back(read_weighted_field(field).name);
+  std::ranges::sort(names);
+  return names;
+}
+
+std::vector<std::string> infix_names(const collection_settings& settings) {
+  auto names = settings.fields.empty() ? settings.infix : std::vector<std::string>{};
+  std::ranges::sort(names);
+  return names;
+}
+
 extracted extract(const document& d, std::span<const std::string> fields, std::span<const std::string> html,
                   std::span<const std::string> geo, std::span<const std::string> infix) {
   auto content = extract_with_codes(d, fields.empty() ? infix : fields);

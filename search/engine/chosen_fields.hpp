@@ -12,6 +12,9 @@ namespace troupe::search {
 
 /// The argument `html` below, ascending. A whole text value is the field without a name.
 std::vector<std::string> html_fields(const collection_settings& settings);
+/// These return the arguments `fields` and `infix` of extract(), ascending.
+std::vector<std::string> searched_names(const collection_settings& settings);
+std::vector<std::string> infix_names(const collection_settings& settings);
 
 /// As extract(d), without the texts of other fields. Their facts stay, for filters, facets and sorting.
 /// The fields in `html` lose their markup, and those in `geo` get their points. `fields` may have codes

@@ -48,6 +48,7 @@ const engine_indexes& engine::indexes() const {
 }
 
 extracted engine_indexes::content_of(const document& d) const {
+  if (d.value.size() > settings.scope.value_bytes_max) return {};
   auto content = extract(d, settings.searched, settings.html, settings.geo, settings.infix);
   if (settings.use == text_use::ranking) content.texts.clear();
   if (content.is_partial)
@@ -75,11 +76,12 @@ void engine::impl::set_synonyms(std::optional<synonyms> rules, revision_t revisi
   forget_caches();
 }
 
-void engine::put(std::string_view key, blob value, media_type type, revision_t mod_revision) {
+void engine::put(std::string_view key, blob value, media_type type, revision_t mod_revision,
+                 bool has_vector) {
   auto& i = *impl_;
   if (i.text && i.is_synonyms(key))
     return i.set_synonyms(synonyms{value.loaded().view(), i.text->words()}, mod_revision);
-  if (!i.settings.scope.covers(key, type, value.size())) return erase(key);
+  if (!i.settings.scope.covers(key, type, has_vector ? 0 : value.size())) return erase(key);
   const auto d = i.number_for(key);
   const bool is_indexed = i.docs.contains(d) && has_same_text(i.docs.at(d), value, type);
   const auto replaced = i.docs.at(d).value;

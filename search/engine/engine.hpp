@@ -65,8 +65,10 @@ public:
   ~engine();
 
   /// Stores the newest value of a key in place of an older one, and drops the vectors of older revisions.
-  /// Shares the blob. The value of the synonyms' key replaces the synonyms.
-  void put(std::string_view key, blob value, media_type type, revision_t mod_revision);
+  /// Shares the blob. The value of the synonyms' key replaces the synonyms. A value that is too large for the
+  /// scope is stored only if it `has_vector`, and then without its words and fields.
+  void put(std::string_view key, blob value, media_type type, revision_t mod_revision,
+           bool has_vector = false);
   void erase(std::string_view key);
   /// Erases up to `most` of the documents whose keys have this prefix. Returns whether some are left.
   bool erase_some(std::string_view prefix, std::size_t most);

@@ -1,5 +1,6 @@
 #include "search/engine/value_filter.hpp"
 
+#include "search/engine/chosen_fields.hpp"
 #include "search/words/query_parser.hpp"
 
 #include <variant>
@@ -25,7 +26,7 @@ result<query_node> value_filter::parse(std::string_view filter) {
   return std::get<query_node>(std::move(parsed));
 }
 
-doc_id value_filter::document_of(const key_value& value) {
+doc_id value_filter::document_of(const key_value& value, const collection_settings& fields) {
   for (doc_id d = 0; d < documents_.size(); ++d)
     if (documents_[d].first == value.mod_revision && documents_[d].second == value.key) return d;
   newest_ = 1 - newest_;
@@ -37,12 +38,14 @@ doc_id value_filter::document_of(const key_value& value) {
   }
   bytes_ += document_cost + value.value.size();
   documents_[newest_] = {value.mod_revision, value.key};
-  index_->put(newest_, extract({value.key, value.value.loaded().view(), value.type, value.mod_revision}));
+  index_->put(newest_, extract({value.key, value.value.loaded().view(), value.type, value.mod_revision},
+                               searched_names(fields), html_fields(fields), {}, infix_names(fields)));
   return newest_;
 }
 
-bool value_filter::matches(const query_node& filter, const key_value& value) {
-  const auto document = document_of(value);
+bool value_filter::matches(const query_node& filter, const key_value& value,
+                           const collection_settings& fields) {
+  const auto document = document_of(value, fields);
   text_request ask;
   ask.query = &filter;
   return index_->matches(ask).contains(document);

@@ -3,6 +3,7 @@
 // The filters of searches for single values: the same language, read and matched by the same code.
 
 #include "base/result.hpp"
+#include "command/collection.hpp"
 #include "command/transaction.hpp"
 #include "search/text/text_index.hpp"
 
@@ -24,10 +25,12 @@ public:
   result<query_node> parse(std::string_view filter);
   /// `filter` is from parse(). The last two values are recognised by key and mod_revision, and not read
   /// again: the old and the new one of a change.
-  bool matches(const query_node& filter, const key_value& value);
+  bool matches(const query_node& filter, const key_value& value, const collection_settings& fields = {});
+  /// Call when the fields of a key have changed.
+  void forget_values() { documents_ = {}; }
 
 private:
-  doc_id document_of(const key_value& value);
+  doc_id document_of(const key_value& value, const collection_settings& fields);
 
   text_settings settings_;
   std::optional<text_index> index_;

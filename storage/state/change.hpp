@@ -72,6 +72,7 @@ struct event_batch {
   revision_t newest;      ///< of the key space
   std::vector<revision_events> events; ///< with values, and with what was there before
   access_table access = {};            ///< not older than the events
+  collection_table collections = {};   ///< likewise
 };
 
 /// Asks for the values of the keys k with prefix `prefix` and k >= `from`, for an index that is built anew.

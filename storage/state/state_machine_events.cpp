@@ -90,6 +90,7 @@ event_batch state_machine::events_after(revision_t after, std::size_t bytes_max,
   event_batch batch;
   batch.newest = revision();
   batch.access = access();
+  batch.collections = collections();
   batch.upto = std::min(after, batch.newest);
   batch.compacted = after < p.keys->kept_from();
   if (batch.compacted || after >= batch.newest) return batch;

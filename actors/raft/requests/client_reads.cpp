@@ -160,7 +160,8 @@ void client_reads::pass_on(index_t index, batch ready) {
     ctx_.out.send(search_batch{std::max(index, replay_end()), std::move(ready.searches), ctx_.facts.access});
   if (!ready.watches.empty()) {
     hub_may_wait_ = true;
-    ctx_.out.send(watch_batch{index, std::move(ready.watches), ctx_.facts.access});
+    ctx_.out.send(
+        watch_batch{index, std::move(ready.watches), ctx_.facts.access, {}, ctx_.facts.collections});
   }
   for (auto& b : ready.backups)
     ctx_.answers.add(b.sink, answer{b.id, backup_part{index, 0, {}}});

@@ -1,0 +1,37 @@
+#pragma once
+
+#include "command/collection_table.hpp"
+#include "search/engine/value_filter.hpp"
+
+#include <map>
+
+namespace troupe::search {
+
+/// Matches single values with the analysis of their collections, so that a watch agrees with a search. It has
+/// a value_filter for each language that it has met, and is not thread-safe.
+class watch_filters {
+public:
+  struct filter {
+    std::string text;
+    /// The text is parsed once for each language. The empty name stands for that of the node.
+    std::map<std::string, query_node> by_language = {};
+  };
+
+  /// The settings are those of the keys outside of collections.
+  explicit watch_filters(text_settings settings) : settings_(std::move(settings)) {}
+
+  /// Follows the table if it is newer than the last one, and returns whether it is.
+  bool use(const collection_table& collections);
+  /// Fails as value_filter::parse() does.
+  result<filter> parse(std::string text);
+  bool matches(filter& wanted, const key_value& value);
+
+private:
+  value_filter& in_language(const std::string& language);
+
+  text_settings settings_;
+  collection_table collections_;
+  std::map<std::string, value_filter> by_language_;
+};
+
+} // namespace troupe::search

@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 22;
+inline constexpr feature_level feature_level_newest = 23;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -71,6 +71,8 @@ inline constexpr feature_level groups = 21; ///< and cut totals, and the matches
 inline constexpr feature_level html_text = 21;
 inline constexpr feature_level collection_models = 22;
 inline constexpr feature_level retrieval = 22; ///< passages, vectors of hits, `like`, `keys`, `ef`
+/// Clients ask for strict changes by filter, and say that they have left out the prefix of a collection.
+inline constexpr feature_level guarded_changes = 23;
 
 } // namespace levels
 

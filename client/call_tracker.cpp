@@ -150,7 +150,9 @@ bool call_tracker::prepare(open_call& c) {
       },
       c.body);
   c.stamp = stamp;
-  c.command = write_request{encode_command(stamped), c.embed};
+  const auto* change = std::get_if<collection_change>(&stamped.body);
+  c.command = write_request{
+      .command = encode_command(stamped), .embed = c.embed, .omits_prefix = change && change->omits_prefix};
   return true;
 }
 
@@ -162,15 +164,14 @@ request call_tracker::request_of(const open_call& c, std::int64_t now_ms) {
   // A node answers a watch without events when the time is over. Half of it is left for another node.
   const auto wait_ms = c.watches ? std::min(c.wait_ms, left_ms / 2) : left_ms;
   r.timeout_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(1, wait_ms));
-  if (c.command) {
+  if (c.command)
     r.body = *c.command;
-    return r;
-  }
-  std::visit(
-      [&]<class Body>(const Body& body) {
-        if constexpr (!command_body<Body>) r.body = body;
-      },
-      c.body);
+  else
+    std::visit(
+        [&]<class Body>(const Body& body) {
+          if constexpr (!command_body<Body>) r.body = body;
+        },
+        c.body);
   node_.fit(c, r);
   return r;
 }

@@ -28,6 +28,7 @@ const char* too_old(feature_level level, const call_body& body) {
         (level < levels::groups && needs_level_21(*search)) ||
         (level < levels::retrieval && needs_level_22(*search)))
       return "for the options of this search";
+    if (level < levels::guarded_changes && search->strict) return "for a strict change by filter";
     if (level < levels::search_warnings && is_misread_below_level_10(*search))
       return "for this order or for *";
   } else if (std::holds_alternative<verify_request>(body) || std::holds_alternative<restore_notice>(body)) {
@@ -56,7 +57,9 @@ cluster_id linked_node::belongs_to(cluster_id cluster) {
 bool linked_node::must_wait(const open_call& c) const {
   if (awaits_cluster()) return !std::holds_alternative<status_request>(c.body);
   const auto* leases = lease_query_in(c.body);
-  return level_ == 0 && ((leases && leases->with_time_left) || too_old(0, c.body));
+  const auto* change = std::get_if<collection_change>(&c.body);
+  return level_ == 0 &&
+         ((leases && leases->with_time_left) || (change && change->omits_prefix) || too_old(0, c.body));
 }
 
 std::optional<call_result> linked_node::result_without_sending(const open_call& c) const {
@@ -72,6 +75,8 @@ std::optional<call_result> linked_node::result_without_sending(const open_call& 
 }
 
 void linked_node::fit(const open_call& c, request& r) const {
+  if (auto* write = std::get_if<write_request>(&r.body); write && level_ < levels::guarded_changes)
+    write->omits_prefix = false;
   if (auto* renew = std::get_if<renew_leases_request>(&r.body)) *renew = leases_.without_former(*renew);
   if (auto* leases = lease_query_in(r.body); leases && level_ < levels::lease_time_left)
     leases->with_time_left = false;

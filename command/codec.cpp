@@ -177,6 +177,8 @@ bool lists_directories_or_versions(const request& r) {
 }
 
 feature_level level_needed(const request& r) {
+  if (const auto* write = std::get_if<write_request>(&r.body); write && write->omits_prefix)
+    return levels::guarded_changes;
   if (std::holds_alternative<flush_request>(r.body)) return levels::backup_flushes;
   if (std::holds_alternative<verify_request>(r.body) || std::holds_alternative<key_hash_request>(r.body) ||
       std::holds_alternative<restore_notice>(r.body))
@@ -193,6 +195,7 @@ feature_level level_needed(const request& r) {
   if (needs_expiry_level(r)) return levels::expiry;
   const auto* search = std::get_if<search_request>(&r.body);
   if (!search) return feature_level_first;
+  if (search->strict) return levels::guarded_changes;
   if (needs_level_22(*search)) return levels::retrieval;
   if (needs_level_21(*search)) return levels::groups;
   if (needs_level_16(*search)) return levels::places;

@@ -57,6 +57,9 @@ struct collection_change {
   std::optional<collection_settings> settings; ///< none: remove it
   /// Confirms that keys may lose the vectors that clients gave them. Part of feature level 22.
   bool drop_vectors = false;
+  /// The user has named no prefix, so `settings` has the default one. The asked node then refuses to move the
+  /// collection away from keys that it protects. This is not encoded in the command.
+  bool omits_prefix = false;
 
   friend bool operator==(const collection_change&, const collection_change&) = default;
 };

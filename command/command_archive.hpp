@@ -227,9 +227,10 @@ void serialize(Archive& ar, query_result& v, unsigned level) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, write_request& v, unsigned) {
+void serialize(Archive& ar, write_request& v, unsigned level) {
   ar& v.command;
   ar& v.embed;
+  if (level >= levels::guarded_changes) ar& v.omits_prefix;
 }
 template <class Archive>
 void serialize(Archive& ar, read_request& v, unsigned level) {

@@ -32,6 +32,8 @@ struct write_request {
   /// What the asked node has found out about the values; null: nothing. Never encoded.
   std::shared_ptr<const write_warnings> warnings = {};
   checked_vectors checks = checked_vectors::none; ///< never encoded
+  /// This carries collection_change::omits_prefix to the asked node. It is part of feature level 23.
+  bool omits_prefix = false;
 
   friend bool operator==(const write_request&, const write_request&) = default;
 };

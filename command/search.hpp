@@ -139,6 +139,9 @@ struct search_request {
   bool text_fallback = false;           ///< hybrid: searches by words alone while the model is unavailable
   bool is_embedded = false;             ///< the node has made `vector` of `query`. Never encoded
 
+  /// With `matches_from`, this refuses a filter that matches words. It is part of feature level 23.
+  bool strict = false;
+
   friend bool operator==(const search_request&, const search_request&) = default;
 };
 

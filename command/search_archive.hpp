@@ -156,6 +156,7 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
   ar& v.keys;
   ar& v.ef;
   ar& v.text_fallback;
+  if (level >= levels::guarded_changes) ar& v.strict;
 }
 template <class Archive>
 void serialize(Archive& ar, search_request& v, unsigned level) {

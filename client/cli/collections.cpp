@@ -90,8 +90,8 @@ exit_code show_collection_change(const cli_options& o, const result<command_resu
 exit_code run_collection_put(const cli_options& o, const collection_arguments& a) {
   auto settings = settings_from(a);
   if (!settings) return say(o, settings.error());
-  return show_collection_change(
-      o, client{o.endpoints, o.client}.change_collection({a.name, *std::move(settings), a.drop_vectors}));
+  return show_collection_change(o, client{o.endpoints, o.client}.change_collection(
+                                       {a.name, *std::move(settings), a.drop_vectors, !a.prefix}));
 }
 
 exit_code run_collection_remove(const cli_options& o, const collection_arguments& a) {

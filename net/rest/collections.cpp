@@ -58,6 +58,7 @@ parsed<http_call> put_collection(route_request& request) {
   if (!body) return std::move(body).response();
   auto change = read_collection(*body, *name);
   if (!change) return problem(problems::bad_body, change.error().detail);
+  change->omits_prefix = std::ranges::count(body->names, "prefix") == 0;
   return change_call(request, *std::move(change));
 }
 

@@ -20,7 +20,7 @@ bool has_vectors(const request& r) {
 /// Nothing checks these requests later.
 bool needs_newest_table(const request& r) {
   if (std::holds_alternative<access_request>(r.body)) return !r.local.without_leader;
-  if (const auto* write = std::get_if<write_request>(&r.body)) return write->embed;
+  if (const auto* write = std::get_if<write_request>(&r.body)) return write->embed || write->omits_prefix;
   if (r.from.caller == member_caller) return false;
   if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers || backup->offset == 0;
   return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
@@ -185,6 +185,7 @@ void access_gate::decide(waiting_request& w) {
   if (auto why = unfit_vectors(ctx_, w.what))
     return why->kind == refusal_kind::invalid ? ctx_.answers.refuse(w.caller, w.what.id, *std::move(why))
                                               : deny(ctx_, w.what, w.caller, *std::move(why));
+  if (auto why = exposes_keys(ctx_, w.what)) return ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
   pass_(w.what, w.caller);
 }
 

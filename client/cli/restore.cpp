@@ -8,6 +8,7 @@
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
+#include "client/cli/restored_collections.hpp"
 #include "program/backup_options.hpp"
 #include "program/spilled_values.hpp"
 #include "storage/snapshots/read_view.hpp"
@@ -22,24 +23,14 @@ namespace troupe::client {
 
 namespace {
 
-/// Whether the vectors of the backup mean the same in the cluster. Only those that clients supplied are
-/// loaded: the nodes make the others again.
-result<bool> takes_vectors(const cli_options& o, client& to, const embedding_model& model) {
-  if (model.provider != embedding_provider::client) return false;
-  auto status = to.status();
-  if (status && status->search.model != model.name) {
-    // A node that has just started may not know the model yet. It does when it has listed the collections.
-    if (const auto listed = to.collections(); !listed && listed.error().kind != failure_kind::conflict)
-      return listed.error();
-    status = to.status();
-  }
+/// Returns the name of the cluster's model if the backup's takes vectors from clients. Only those are loaded:
+/// the nodes make the others again. Call it after the collections were listed, because a node that has just
+/// started may not know its model before.
+result<std::string> model_of_cluster(client& to, const embedding_model& of_backup) {
+  if (!of_backup.clients_make_vectors()) return std::string{};
+  const auto status = to.status();
   if (!status) return status.error();
-  if (status->search.model == model.name) return true;
-  report(o, "note",
-         "the vectors of the backup are left out: they are of the model \"" + model.name +
-             "\", and the cluster has " +
-             (status->search.model.empty() ? "none" : '"' + status->search.model + '"'));
-  return false;
+  return status->search.model;
 }
 
 /// Users are not loaded, so keys that only some of them could read would be open to everybody.
@@ -55,62 +46,6 @@ result<void> warn_if_unprotected(const cli_options& o, client& to, const storage
         "them. Users, roles and tokens are not loaded; docs/operate/security.md says how to turn access "
         "control on");
   return {};
-}
-
-/// Before the first key: a collection may keep its values from the embedder. Returns those that it has made.
-result<std::vector<std::string>> load_collections(const load_arguments& o, client& to,
-                                                  const collection_table& backup) {
-  const auto overlap = [](std::string_view a, std::string_view b) {
-    return a.starts_with(b) || b.starts_with(a);
-  };
-  std::vector<const collection*> wanted;
-  for (const auto& row : backup.rows())
-    if (overlap(row->settings.prefix, o.prefix)) wanted.push_back(row.get());
-  std::vector<std::string> names;
-  if (wanted.empty()) return names;
-  const auto present = to.collections();
-  if (!present) return present.error();
-  for (const auto& one : present->collections) {
-    const auto same = std::ranges::find(wanted, one.name, &collection::name);
-    if (same == wanted.end()) continue;
-    if ((*same)->settings == one.settings || o.missing_only)
-      wanted.erase(same);
-    else if (!o.replace)
-      return failure{failure_kind::conflict,
-                     "the cluster has a collection " + one.name +
-                         " with other settings; nothing was changed. --replace overwrites them"};
-  }
-  if (o.missing_only)
-    std::erase_if(wanted, [&](const collection* one) {
-      return std::ranges::any_of(present->collections, [&](const auto& other) {
-        return overlap(one->settings.prefix, other.settings.prefix);
-      });
-    });
-  for (const auto* one : wanted)
-    for (const auto& other : present->collections)
-      if (other.name != one->name && overlap(one->settings.prefix, other.settings.prefix))
-        return failure{failure_kind::conflict,
-                       "the collection " + one->name + " of the backup overlaps " + other.name +
-                           " of the cluster; nothing was changed. Remove that one first"};
-  for (const auto* one : wanted) {
-    auto settings = one->settings;
-    const auto same = std::ranges::find(present->collections, one->name, &collection_status::name);
-    if (!settings.model && same != present->collections.end() && same->settings.model)
-      settings.model.emplace();
-    const auto made = to.put_collection(one->name, std::move(settings));
-    if (made) {
-      names.push_back(one->name);
-    } else if (o.missing_only && made.error().kind == failure_kind::forbidden) {
-      report(o, "warning", "the collection " + one->name + " is left out: " + made.error().detail);
-    } else {
-      auto why = made.error();
-      if (why.detail.ends_with("--drop-vectors"))
-        why.detail += " in `troupe collection remove " + one->name + "` first";
-      why.detail = "no key was written, because the collection " + one->name + " was not: " + why.detail;
-      return why;
-    }
-  }
-  return names;
 }
 
 /// The ends that the keys of a backup get in a running cluster.
@@ -165,18 +100,33 @@ private:
 /// Which vectors of a backup are loaded. Those of a named model are, because the cluster may lack that model.
 struct restored_vectors {
   const storage::read_view& backup;
-  bool of_cluster = false;
+  std::string cluster_model; ///< as model_of_cluster() returns it
   collection_table present = {};
   std::uint64_t left_out = 0; ///< of clients
+  bool lacks_shared_model = false; ///< Vectors are left out because the two clusters have different models.
+
+  void report_left_out(const cli_options& o) const {
+    if (lacks_shared_model)
+      report(o, "note",
+             "the vectors of the backup are left out: they are of the model \"" +
+                 backup.embedding().model.name + "\", and the cluster has " +
+                 (cluster_model.empty() ? "none" : '"' + cluster_model + '"'));
+    if (left_out > 0)
+      report(o, "warning",
+             "the vectors of " + std::to_string(left_out) +
+                 " values are left out: the cluster has another model for their keys");
+  }
 
   /// What the embedding of this key has to name; none: it is left out.
   std::optional<model_id> model_for(std::string_view key) {
     const auto& shared = backup.embedding().model;
     const embedding_model other;
+    const bool of_cluster = shared.clients_make_vectors() && cluster_model == shared.name;
     const auto& then = backup.collections().model_of(key, shared);
     const auto& now = present.model_of(key, of_cluster ? shared : other);
     if (keeps_client_vectors(then, now)) return model_id{};
     if (then.clients_make_vectors() && (&then != &shared || of_cluster)) ++left_out;
+    if (then.clients_make_vectors() && &then == &shared && !of_cluster) lacks_shared_model = true;
     if (then.alias.empty() || !backup.collections().embeds_like(present, key)) return std::nullopt;
     return model_id{present.embedded_since(key).value};
   }
@@ -249,26 +199,24 @@ exit_code load_state(const load_arguments& o, storage::state_machine& state, con
   const bool only_into_empty = !o.replace && !o.missing_only;
   if (only_into_empty)
     if (auto empty = check_empty(to, o.prefix, "the backup"); !empty) return say(o, empty.error());
-  auto with_vectors = takes_vectors(o, to, view->embedding().model);
-  if (!with_vectors) return say(o, with_vectors.error());
+  const auto& shared = view->embedding().model;
+  const bool needs_collections = !state.collections().empty() || shared.clients_make_vectors();
+  auto present = needs_collections ? collections_of(to) : collection_table{};
+  if (!present) return say(o, present.error());
+  const auto model = model_of_cluster(to, shared);
+  if (!model) return say(o, model.error());
   if (const auto warned = warn_if_unprotected(o, to, state); !warned) return say(o, warned.error());
   auto ends = restored_ends::make(state, to);
   if (!ends) return say(o, ends.error());
   if (const auto told = announce(o, to, source, state.revision()); !told) return say(o, told.error());
-  const auto collections = load_collections(o, to, state.collections());
+  const auto collections = restore_collections(o, to, state.collections(), *present);
   if (!collections) return say(o, collections.error());
-  restored_vectors vectors{*view, *with_vectors};
-  if (state.collections().has_models()) {
-    const auto present = to.collections();
-    if (!present) return say(o, present.error());
-    vectors.present = collection_table::of_listing(*present);
-  }
+  if (!collections->empty()) present = collections_of(to);
+  if (!present) return say(o, present.error());
+  restored_vectors vectors{*view, *model, *present};
   auto loader = make_loader(to, only_into_empty);
   const auto done = load_keys(o, *view, *ends, vectors, state.keys(), loader);
-  if (vectors.left_out > 0)
-    report(o, "warning",
-           "the vectors of " + std::to_string(vectors.left_out) +
-               " values are left out: the cluster has another model for their keys");
+  vectors.report_left_out(o);
   if (loader.written() > 0) ends->report_detached(o);
   if (!done)
     return loading_stopped(

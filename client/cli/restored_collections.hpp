@@ -1,0 +1,20 @@
+#pragma once
+
+// Brings the collections of a backup into a running cluster, before its keys.
+
+#include "client/cli/loader.hpp"
+#include "command/collection_table.hpp"
+
+namespace troupe::client {
+
+/// Returns those that the caller may see. A node that is too old for collections has none.
+result<collection_table> collections_of(client& cluster);
+
+/// Creates or changes the collections that the restored keys concern, and returns their names. A setting of
+/// the cluster that keeps texts from an index or a model stays. It reports each setting that it changes or
+/// keeps.
+result<std::vector<std::string>> restore_collections(const load_arguments& o, client& to,
+                                                     const collection_table& backup,
+                                                     const collection_table& present);
+
+} // namespace troupe::client

@@ -228,8 +228,10 @@ result<touch_done> done_of(call_result r) {
 
 template <>
 result<patch_done> done_of(call_result r) {
-  return single<merge_patch_result>(std::move(r), [](const merge_patch_result& one, revision_t at) {
-    return patch_done{at, one.created};
+  auto* written = std::get_if<command_result>(&r);
+  auto warnings = written ? std::move(written->warnings) : std::vector<std::string>{};
+  return single<merge_patch_result>(std::move(r), [&](const merge_patch_result& one, revision_t at) {
+    return patch_done{at, one.created, std::move(warnings)};
   });
 }
 

@@ -47,7 +47,7 @@ struct put_done {
   /// `created` and `previous` say nothing: the user may not read the key, or the previous value was too large
   /// to be remembered for a retry.
   bool withheld = false;
-  std::vector<std::string> warnings = {}; ///< for people: why search will not find the value
+  std::vector<std::string> warnings = {}; ///< for people: what was probably not meant
   std::optional<key_value> previous = {};
 };
 
@@ -73,6 +73,7 @@ struct patch_request {
 struct patch_done {
   revision_t revision;
   bool created = false; ///< the key was absent before
+  std::vector<std::string> warnings = {}; ///< as in put_done
 };
 
 /// Gives a key another end, and leaves its value.

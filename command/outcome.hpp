@@ -164,8 +164,8 @@ struct command_result {
   revision_t revision;                   ///< of the key space right after the (first) application
   session_id session;                    ///< open_session: the new session
   std::vector<operation_result> results; ///< one lease_result for grant_lease and revoke_lease
-  /// For people: which of the written values search will not find, and what to do. Added by the node that was
-  /// asked, so neither replicated nor remembered.
+  /// For people: what the write has done that was probably not meant, and what to do. They come from the node
+  /// that was asked, and are neither replicated nor remembered.
   std::vector<std::string> warnings = {};
   /// With outcome::lease_unknown: the lease exists, but not for this user. Never encoded.
   bool foreign_lease = false;

@@ -155,7 +155,9 @@ exit_code run_patch(const key_arguments& o) {
   client store{o.endpoints, o.client};
   const auto done = store.patch(o.key, *patch, condition_of(o));
   if (!done) return say(o, done.error());
-  if (o.json_output) return show_change(o, put_json(o.key, {done->revision, done->created}));
+  warn(o, done->warnings);
+  if (o.json_output)
+    return show_change(o, put_json(o.key, {done->revision, done->created, false, done->warnings}));
   return show_change(o, at_revision(done->revision) + (done->created ? ", created\n" : ", patched\n"));
 }
 

@@ -1,6 +1,7 @@
 #include "storage/state/write_transaction.hpp"
 
 #include "command/vectors.hpp"
+#include "command/write_warnings.hpp"
 #include "storage/state/embedded_text.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
@@ -125,6 +126,12 @@ bool write_transaction::require(std::string_view key) {
   if (keys_.find(key)) return true;
   refuse(outcome::key_absent);
   return false;
+}
+
+void write_transaction::warn(std::string_view key, std::string text) {
+  if (text.empty() || (rights_.user && !rights_.read.contains(key))) return;
+  if (warnings_.size() < write_warnings_max && std::ranges::count(warnings_, text) == 0)
+    warnings_.push_back(std::move(text));
 }
 
 bool write_transaction::admit(std::string_view key, const key_end& expiry) {

@@ -79,6 +79,9 @@ public:
   std::string describe_erased_ranges() const;
   /// As command_result::foreign_lease.
   bool foreign_lease() const { return foreign_lease_; }
+  /// Adds to command_result::warnings if the text is new and not empty, and the caller may read the key.
+  void warn(std::string_view key, std::string text);
+  std::vector<std::string> take_warnings() { return std::move(warnings_); }
 
 private:
   static constexpr std::size_t described_ranges_max = 8;
@@ -117,6 +120,7 @@ private:
   std::forward_list<std::string> erased_keys_; ///< of ranges, for the journal
   std::size_t erased_ranges_ = 0;              ///< that had keys
   std::string erased_text_;
+  std::vector<std::string> warnings_;
   bool wrote_ = false;
   bool foreign_lease_ = false;
   outcome refusal_ = outcome::applied;

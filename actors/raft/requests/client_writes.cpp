@@ -244,7 +244,7 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
 
 void client_writes::add_warnings(const write_warnings& found, command_result& result) {
   const auto& ran = result.succeeded ? found.success : found.failure;
-  result.warnings = ran.texts;
+  result.warnings.insert(result.warnings.end(), ran.texts.begin(), ran.texts.end());
   if (result.replayed) return;
   for (std::size_t cause = 0; cause < warned_.size(); ++cause)
     warned_[cause] += ran.counts[cause];

@@ -4,6 +4,7 @@
 // strings.
 
 #include "base/json_cursor.hpp"
+#include "command/patch_warning.hpp"
 #include "storage/state/operations/operations.hpp"
 
 #include <list>
@@ -126,7 +127,8 @@ void append_merged(std::string& out, const target_node& target, const patch_node
 }
 
 /// `before` is null for an absent key.
-outcome merge(const version* before, const merge_patch_operation& op, std::string& out) {
+outcome merge(const version* before, const merge_patch_operation& op, std::string& out,
+              std::string& warning) {
   json_cursor patch_text{op.patch.view()};
   patch_text.blanks();
   auto members_left = merge_patch_operation::members_max;
@@ -137,6 +139,7 @@ outcome merge(const version* before, const merge_patch_operation& op, std::strin
   target_text.blanks();
   const auto target = read_target(target_text, patch);
   if (!target_text.finish()) return outcome::not_json;
+  warning = dotted_members{op.patch.view()}.warning_for(former.view());
   append_merged(out, target, patch, op.value_bytes_max);
   return out.size() > op.value_bytes_max ? outcome::value_too_large : outcome::applied;
 }
@@ -147,7 +150,9 @@ merge_patch_result apply_operation(write_transaction& txn, merge_patch_operation
   const auto* before = txn.keys().find(op.key);
   if (before && !txn.budget().spend_bytes(before->value.size())) return {};
   std::string merged;
-  const auto code = merge(before, op, merged);
+  std::string warning;
+  const auto code = merge(before, op, merged, warning);
+  txn.warn(op.key, std::move(warning));
   if (!txn.budget().spend_bytes(merged.size())) return {};
   if (code != outcome::applied) {
     txn.refuse(code);

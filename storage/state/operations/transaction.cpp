@@ -8,10 +8,11 @@ namespace troupe::storage {
 
 namespace {
 
-/// The put of the most frequent branch, which cannot be refused; null for other branches.
+/// The put of the most frequent branch, which is neither refused nor warned of; null for other branches.
 put_operation* plain_put_of(std::vector<operation>& branch) {
   auto* put = branch.size() == 1 ? std::get_if<put_operation>(&branch.front()) : nullptr;
-  return put && !put->previous && !put->must_exist && put->end.when != key_end::kind::lease ? put : nullptr;
+  if (!put || put->previous || put->must_exist) return nullptr;
+  return put->end.when != key_end::kind::lease && put->end != key_end::kept() ? put : nullptr;
 }
 
 template <class Op>
@@ -61,6 +62,7 @@ command_result run_transaction(state_parts& state, transaction& t, const access_
       r.foreign_lease = code == outcome::lease_unknown && txn.foreign_lease();
       return r;
     }
+    r.warnings = txn.take_warnings();
     r.truncated = r.truncated || txn.results_too_large();
     if (auto erased = txn.describe_erased_ranges(); !erased.empty()) state.audit = std::move(erased);
   }

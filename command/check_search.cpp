@@ -178,8 +178,8 @@ problem check_filter_and_keys(const search_request& r) {
     for (const auto& key : *r.keys)
       if (auto wrong = check_length("keys", key, limits::key_bytes_max)) return wrong;
   }
-  return check_length("filter", r.filter,
-                      r.matches_from ? limits::search_query_bytes_max : limits::search_filter_bytes_max);
+  if (r.strict && !r.matches_from) return bad("strict", "it belongs to a change by filter");
+  return check_length("filter", r.filter, limits::search_filter_bytes_max);
 }
 
 /// Without the further searches.

@@ -31,4 +31,7 @@ bool needs_level_16(const search_request& r);
 bool needs_level_21(const search_request& r);
 bool needs_level_22(const search_request& r);
 
+/// These words follow "filter: " in the warning about a comparison that is spelt otherwise than the values.
+inline constexpr std::string_view unmatched_comparison = "no value matches ";
+
 } // namespace troupe

@@ -2,6 +2,7 @@
 
 #include "base/json_cursor.hpp"
 #include "command/limits.hpp"
+#include "command/patch_warning.hpp"
 
 namespace troupe {
 
@@ -26,25 +27,37 @@ search_request next_listing(const filter_change& change) {
   out.query = "*";
   out.limit = static_cast<std::uint32_t>(
       std::clamp<std::size_t>(change.batch_bytes_max / bytes_in_batch(change, {}), 1, change.batch_keys));
-  out.values = change.patch.has_value();
+  out.strict = change.selected.strict;
+  out.values = change.patch || out.strict;
   out.now_ms = change.progress.now_ms;
   out.matches_from = change.progress.next_key;
   return out;
 }
 
-/// Cuts the page where the batch is full.
+void note_warnings(filter_progress& progress, const std::vector<std::string>& texts) {
+  auto& all = progress.warnings;
+  for (const auto& text : texts)
+    if (all.size() <= filter_progress::warnings_max && std::ranges::count(all, text) == 0)
+      all.push_back(all.size() < filter_progress::warnings_max ? text : "further warnings are left out");
+}
+
+/// Cuts the page where the batch is full, and adds the warnings about the patch to it.
 transaction batch_of_page(const filter_change& change, search_result& page) {
   transaction out;
   std::size_t bytes = 0;
+  const bool needs_objects = change.patch || change.selected.strict;
+  const dotted_members dotted{change.patch ? change.patch->view() : ""};
   for (std::size_t i = 0; i < page.hits.size(); ++i) {
     const auto& hit = page.hits[i];
-    if (change.patch && !(hit.type == media_type::json && begins_json_object(hit.value.view()))) continue;
+    if (needs_objects && !(hit.type == media_type::json && begins_json_object(hit.value.view()))) continue;
     bytes += bytes_in_batch(change, hit.key);
     if (bytes > change.batch_bytes_max && i > 0) {
       page.cursor = hit.key;
       page.hits.resize(i);
       break;
     }
+    if (auto warning = dotted.warning_for(hit.value.view()); !warning.empty())
+      page.warnings.push_back(std::move(warning));
     out.compares.push_back(
         {hit.key, compare_target::mod_revision, compare_op::equal, {}, hit.mod_revision.value});
     if (change.patch)
@@ -80,6 +93,10 @@ bool filter_change::step(const lister& list, const writer& write) {
     progress.revision = std::max(progress.revision, page->indexed_revision);
     auto batch = batch_of_page(*this, *page);
     const auto keys = static_cast<std::uint32_t>(batch.success.size());
+    note_warnings(progress, page->warnings);
+    for (const auto& one : batch.compares)
+      if (selected.dry_run && progress.first_keys.size() < filter_progress::first_keys_max)
+        progress.first_keys.push_back(one.key);
     if (keys > 0 && !selected.dry_run) {
       const auto written = write(std::move(batch));
       if (!written) return false;

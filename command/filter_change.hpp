@@ -16,17 +16,24 @@ struct filter_selection {
   std::string prefix = {};
   std::string filter;
   bool dry_run = false; ///< only count
+  /// This refuses a filter that matches words, and skips the values that are no JSON objects.
+  bool strict = false;
 };
 
 struct filter_progress {
   std::uint64_t matched = 0;
   std::uint64_t changed = 0;
   std::uint64_t conflicts = 0; ///< matches that were left alone, because others kept writing them
-  std::uint64_t skipped = 0;   ///< matches that a patch left alone, because they are no JSON objects
+  std::uint64_t skipped = 0;   ///< matches that were left alone, because they are no JSON objects
   revision_t revision;         ///< all changes have at most this one
   bool done = false;
   std::string next_key;    ///< the keys before it are done
   std::int64_t now_ms = 0; ///< what the filter has taken for now since the first page
+
+  static constexpr std::size_t first_keys_max = 10;
+  static constexpr std::size_t warnings_max = 20;
+  std::vector<std::string> first_keys = {}; ///< A dry run lists the first keys that it would change.
+  std::vector<std::string> warnings = {};   ///< Beyond warnings_max, one more says that others are left out.
 };
 
 /// Empty for a JSON object. Any other patch would replace whole values.

@@ -13,7 +13,12 @@ CLI::Option* add_filter_options(CLI::App& command, filter_selection& selected) {
   command.add_option("--collection", selected.collection, "with --filter: the values of this collection")
       ->check(not_empty)
       ->needs(filter);
-  command.add_flag("--dry-run", selected.dry_run, "with --filter: only count the values")->needs(filter);
+  command.add_flag("--dry-run", selected.dry_run, "with --filter: only count the values, and name the first")
+      ->needs(filter);
+  command
+      .add_flag("--strict", selected.strict,
+                "with --filter: refuse to match words, and skip values that are no JSON objects")
+      ->needs(filter);
   return filter;
 }
 
@@ -26,6 +31,11 @@ exit_code run_where(const cli_options& o, const filter_selection& selected,
   const auto done = patch ? store.patch_where(selected, *patch, seen) : store.erase_where(selected, seen);
   bar.reset();
   if (!done) return say(o, done.error());
+  warn(o, done->warnings);
+  if (!o.json_output && !done->first_keys.empty()) {
+    const auto in_full = [](const std::string& key) { return quoted_key(key, key.size()); };
+    report(o, "note", "the first keys are " + CLI::detail::join(done->first_keys, in_full, ", "));
+  }
   auto text = std::to_string(done->matched) + " matched, " + std::to_string(done->changed) +
               (patch ? " patched" : " deleted");
   if (done->conflicts > 0)

@@ -216,7 +216,10 @@ result<std::string> tool_call::search_output(std::string_view answer) const {
   if (!fallback_.empty()) warnings.push_back(fallback_);
   each_json_part(json_member(answer, "warnings"),
                  [&](auto&, std::string_view warning) { warnings.push_back(unescaped(warning)); });
-  if (total == 0 && std::ranges::any_of(warnings, [](auto& one) { return one.starts_with("filter:"); })) {
+  const auto is_mistake = [](const std::string& one) {
+    return one.starts_with("filter:") && !one.starts_with("filter: " + std::string{unmatched_comparison});
+  };
+  if (total == 0 && std::ranges::any_of(warnings, is_mistake)) {
     std::string text = "nothing was found";
     for (const auto& one : warnings)
       text += "; " + one;

@@ -40,20 +40,22 @@ std::string take_patch(http_request& http) {
 
 /// `patch` is empty if the body has none.
 result<filter_call> read_filter_call(json_node& root, bool patches, const std::string& patch) {
-  constexpr std::array<std::string_view, 7> names{"patch",  "dry_run", "collection", "prefix",
-                                                  "filter", "timeout", "cursor"};
+  constexpr std::array<std::string_view, 8> names{"patch",  "dry_run", "strict",  "collection",
+                                                  "prefix", "filter",  "timeout", "cursor"};
   const auto found = members(root, names, "the body");
   if (!found) return found.error();
   if (!patches && (*found)[0] != nullptr) return wrong("patch", "it belongs to /v1/search/patch");
   if (const auto bad = patches ? problem_of_filter_patch(patch) : ""; !bad.empty())
     return wrong("the body", bad);
-  const auto* dry_run = (*found)[1];
-  if (dry_run != nullptr && dry_run->tag != json_node::kind::boolean)
-    return wrong("dry_run", "must be true or false");
+  for (const std::size_t flag : {1U, 2U})
+    if ((*found)[flag] != nullptr && (*found)[flag]->tag != json_node::kind::boolean)
+      return wrong(std::string{names[flag]}, "must be true or false");
+  const bool dry_run = (*found)[1] != nullptr && (*found)[1]->truth;
+  const bool strict = (*found)[2] != nullptr && (*found)[2]->truth;
   // The others are as in a search.
   json_node others;
   others.tag = json_node::kind::object;
-  for (std::size_t i = 2; i < names.size(); ++i) {
+  for (std::size_t i = 3; i < names.size(); ++i) {
     if ((*found)[i] == nullptr) continue;
     others.names.emplace_back(names[i]);
     others.children.push_back(std::move(*(*found)[i]));
@@ -62,13 +64,12 @@ result<filter_call> read_filter_call(json_node& root, bool patches, const std::s
   if (auto valid = read_search(others, read); !valid) return valid.error();
   const auto& s = read.search;
   // That is what a variable without a value leaves, and the other one alone would change more than was meant.
-  if (((*found)[2] != nullptr && s.collection.empty()) || ((*found)[3] != nullptr && s.prefix.empty()))
+  if (((*found)[3] != nullptr && s.collection.empty()) || ((*found)[4] != nullptr && s.prefix.empty()))
     return wrong("the body", "collection and prefix must not be empty; leave one of them out");
-  filter_call call{{{s.collection, s.prefix, s.filter, dry_run != nullptr && dry_run->truth}},
-                   read.timeout_ms};
+  filter_call call{{{s.collection, s.prefix, s.filter, dry_run, strict}}, read.timeout_ms};
   if (patches) call.change.patch = blob{patch};
-  call.check =
-      range_check(s.collection + '/' + s.prefix, s.filter, call.change.selected.dry_run) ^ crc32c(patch);
+  call.check = range_check(s.collection + '/' + s.prefix, s.filter, dry_run) ^
+               crc32c(strict ? "strict" + patch : patch);
   if (s.cursor.empty()) return call;
   auto cursor = read_cursor(s.cursor);
   if (!cursor || cursor->check != call.check) return wrong("cursor", "it is not from an answer to this body");

@@ -81,6 +81,8 @@ search_result present(std::span<const search_plan> plans, ranked_result ranked, 
       if (plans.size() == 1 || out.warnings.size() < merged_warnings_max)
         out.warnings.push_back(std::move(warning));
   }
+  for (auto& warning : comparison_warnings(plans, out.total == 0))
+    out.warnings.push_back(std::move(warning));
   for (auto i = groups.size(); i-- > 0;) {
     const auto followers = out.hits.end() - std::ssize(groups[i].followers);
     out.hits[i].group_count = groups[i].count;

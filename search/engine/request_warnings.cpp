@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
+#include "search/engine/misspelt_comparisons.hpp"
 #include "search/engine/warnings.hpp"
 #include "search/words/query_lexer.hpp"
 #include "search/words/query_scanner.hpp"
@@ -17,15 +18,6 @@ constexpr std::size_t search_warnings_max = 8;
 
 bool names_a_field(const query_node& tree) {
   return !tree.field.empty() || std::ranges::any_of(tree.children, names_a_field);
-}
-
-/// What was probably meant by a string that no value has. Empty: it has no sign of another language.
-std::string_view advice_for_string(std::string_view text) {
-  if (text.find_first_of("|,") != std::string_view::npos)
-    return "one of several is written as colour IN [red, blue]";
-  if (text.find_first_of("*~") != std::string_view::npos)
-    return "write name:word for a word in a field, and name:begin* for the beginning of one";
-  return query_scanner{text, 0}.at_quote() ? "its quotation mark is not closed" : "";
 }
 
 class warning_list {
@@ -92,17 +84,17 @@ public:
   /// `colour=red|blue`, `name=Spi*`, and `value is null` without its condition. finds(node): whether a
   /// readable value matches.
   template <class Finds>
-  void check_conditions(const query_node& tree, const Finds& finds) {
+  void check_conditions(const query_node& tree, const Finds& finds, bool with_strings) {
     if (tree.tag == query_node::type::any_of && tree.children.size() == 1 &&
         is_first("words", tree.children.front().text))
       out_.push_back("filter: " + shown(tree.children.front().text) +
                      " and what follows are looked for as words; a condition is written in capitals, as in "
                      "name IS NULL");
     for (const auto& child : tree.children)
-      check_conditions(child, finds);
+      check_conditions(child, finds, with_strings);
     if (tree.tag == query_node::type::time && tree.text.empty()) check_unix_times(tree.field, finds);
     const auto advice = tree.tag == query_node::type::keyword ? advice_for_string(tree.text) : "";
-    if (advice.empty()) return;
+    if (advice.empty() || !with_strings) return;
     auto equal = tree;
     equal.op = query_node::comparison::equal;
     equal.negated = false;
@@ -147,7 +139,51 @@ private:
   std::vector<std::string> out_;
 };
 
+void check_filter_syntax(const search_plan& p, warning_list& list, bool with_strings) {
+  for (const auto& word : p.filter.words)
+    list.check_word(word);
+  if (names_a_field(*p.filter.tree)) list.check_clauses(p.filter.words);
+  list.check_conditions(
+      *p.filter.tree,
+      [&](const query_node& wanted) { return p.index.text->matches_at_least(p.matching(wanted), 1); },
+      with_strings);
+}
+
 } // namespace
+
+std::string_view advice_for_string(std::string_view text) {
+  if (text.find_first_of("|,") != std::string_view::npos)
+    return "one of several is written as colour IN [red, blue]";
+  if (text.find_first_of("*~") != std::string_view::npos)
+    return "write name:word for a word in a field, and name:begin* for the beginning of one";
+  return query_scanner{text, 0}.at_quote() ? "its quotation mark is not closed" : "";
+}
+
+std::vector<std::string> filter_mistakes(const search_plan& p) {
+  warning_list list{p.known()};
+  list.check_fields("filter", p.filter.tree.value());
+  check_filter_syntax(p, list, false);
+  return list.take();
+}
+
+std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing) {
+  const auto& first = plans.front();
+  const bool has_query =
+      first.wants_text() && first.query.tree && first.request.syntax == search_syntax::query;
+  if (!first.filter.tree && !has_query) return {};
+  field_values values{first.pacing};
+  for (const auto& p : plans)
+    values.add(p.inverted(), p.filter.unfiltered ? &*p.filter.unfiltered : p.view()->visible());
+  std::vector<std::string> out;
+  const auto check = [&](const char* part, const query_node& tree) {
+    for (const auto& one : misspelt_comparisons(
+             tree, values, found_nothing ? scrutiny::of_empty_search : scrutiny::of_search_with_hits))
+      if (out.size() < search_warnings_max) out.push_back(part + one.text);
+  };
+  if (first.filter.tree) check("filter: ", *first.filter.tree);
+  if (has_query) check("q: ", *first.query.tree);
+  return out;
+}
 
 std::vector<std::string> request_warnings(const search_plan& p) {
   const auto& request = p.request;
@@ -173,13 +209,7 @@ std::vector<std::string> request_warnings(const search_plan& p) {
   }
   if (!p.order.has_scores() && !request.boosts.empty())
     list.add("boost: it has no effect unless sort has @score");
-  if (!p.filter.tree) return list.take();
-  for (const auto& word : p.filter.words)
-    list.check_word(word);
-  if (names_a_field(*p.filter.tree)) list.check_clauses(p.filter.words);
-  list.check_conditions(*p.filter.tree, [&](const query_node& wanted) {
-    return p.index.text->matches_at_least(p.matching(wanted), 1);
-  });
+  if (p.filter.tree) check_filter_syntax(p, list, true);
   return list.take();
 }
 

@@ -17,6 +17,10 @@ public:
 
   const lexeme& name() const { return name_; }
   void open() { add(lexeme::type::open); }
+  void open_range() {
+    open();
+    out_.back().opens_range = true;
+  }
   void close() { add(lexeme::type::close); }
   void either() { add(lexeme::type::either, "OR"); }
   void minus() { add(lexeme::type::minus); }

@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/rfc3339.hpp"
+#include "base/utf8.hpp"
 #include "command/limits.hpp"
 #include "search/documents/document.hpp"
 #include "search/words/condition_writer.hpp"
@@ -40,6 +41,14 @@ bool has_no_word(const lexeme& value) {
                     number->nearest != std::trunc(number->nearest));
 }
 
+/// Reads the value that follows the sign of a comparison.
+std::optional<lexeme> compared_value(query_scanner& in) {
+  const auto written = cut_utf8(in.rest(), keyword_bytes_max + 2);
+  auto value = in.value();
+  if (value && is_bare(*value)) value->written = written;
+  return value;
+}
+
 struct value_range {
   lexeme low;
   lexeme high;
@@ -48,8 +57,9 @@ struct value_range {
 /// Reads what follows the name of a field.
 class condition_reader {
 public:
-  condition_reader(query_scanner in, lexeme name, std::uint32_t begin, bool in_filter)
-      : in_(in), out_(std::move(name), begin), in_filter_(in_filter) {}
+  condition_reader(query_scanner in, lexeme name, std::uint32_t begin, bool in_filter,
+                   bool only_fields = false)
+      : in_(in), out_(std::move(name), begin), in_filter_(in_filter), only_fields_(only_fields) {}
 
   condition after_name() {
     const auto before = in_.rest();
@@ -74,7 +84,7 @@ public:
   condition after_bound(std::string_view sign, lexeme bound) {
     const std::string turned = (sign.front() == '<' ? ">" : "<") + std::string{sign.substr(1)};
     bound.end = in_.at();
-    out_.open();
+    out_.open_range();
     out_.compare(turned, std::move(bound));
     if (const auto next = in_.comparison(); !next.empty()) {
       auto value = in_.value();
@@ -105,7 +115,7 @@ private:
   /// `from_code`: the sign is one of a programming language, in which None and undefined are null.
   condition comparison(std::string_view sign, bool from_code) {
     const auto after_sign = in_;
-    auto value = in_.value();
+    auto value = compared_value(in_);
     if (!value) return needs_value(sign);
     if (in_filter_)
       if (auto wrong = foreign_value(out_.name(), sign, *value, after_sign, in_)) return *std::move(wrong);
@@ -113,6 +123,7 @@ private:
     const bool is_null =
         ascii::equal_ignoring_case(text, "null") || (from_code && (text == "None" || text == "undefined"));
     if (is_bare(*value) && is_null && (sign == "=" || sign == "!=")) {
+      value->implied = true;
       out_.negated_if(sign == "!=", [&] {
         out_.open();
         out_.all_but([&] { out_.has(); });
@@ -164,6 +175,10 @@ private:
                                 is_connective(value.text);
     if ((is_bare(value) && begins_another) || !in_.at_boundary() || !query_scanner{in_}.comparison().empty())
       return no_condition{};
+    if (only_fields_) {
+      write_match(value);
+      return done();
+    }
     auto name = out_.name();
     name.tag = lexeme::type::quoted;
     out_.open();
@@ -179,7 +194,7 @@ private:
   condition typesense_comparison(std::string_view sign) {
     const bool equality = sign == "=" || sign == "!=";
     if (equality && in_.take("[")) return list(sign == "!=", true, true);
-    auto value = in_.value();
+    auto value = compared_value(in_);
     if (!value) return needs_value(sign);
     if (equality && is_bare(*value)) {
       add_further_words(*value, {});
@@ -210,9 +225,10 @@ private:
     }
   }
 
-  void write_match(const lexeme& value) {
+  void write_match(lexeme value) {
     if (is_bare(value) && value.text == "*") return out_.has();
     if (!in_filter_ || !has_no_word(value)) return out_.words(value);
+    value.implied = true;
     out_.open();
     out_.compare("=", value);
     out_.either();
@@ -243,7 +259,7 @@ private:
   }
 
   void write(const value_range& bounds, bool with_low, bool with_high) {
-    out_.open();
+    out_.open_range();
     if (bounds.low.text != "*") out_.compare(with_low ? ">=" : ">", bounds.low);
     if (bounds.high.text != "*") out_.compare(with_high ? "<=" : "<", bounds.high);
     if (bounds.low.text == "*" && bounds.high.text == "*") out_.has();
@@ -375,6 +391,7 @@ private:
   query_scanner in_;
   condition_writer out_;
   bool in_filter_;
+  bool only_fields_;
 };
 
 /// `in` is behind a name.
@@ -422,7 +439,7 @@ std::vector<lexeme> condition_or_words(std::vector<lexeme> read, const lexeme& n
 
 } // namespace
 
-condition read_condition(std::string_view text, std::size_t at, bool in_filter) {
+condition read_condition(std::string_view text, std::size_t at, bool in_filter, bool only_fields) {
   query_scanner in{text, at};
   const auto begin = in.at();
   auto turned = in;
@@ -439,7 +456,8 @@ condition read_condition(std::string_view text, std::size_t at, bool in_filter) 
   if (!name) return no_condition{};
   // Each value of a list gets a copy. The parser refuses the name all the same.
   if (name->text.size() > field_bytes_max) name->text.resize(field_bytes_max + 1);
-  auto read = condition_reader{in, *name, begin, in_filter}.after_name();
+  auto read = condition_reader{in, *name, begin, in_filter, only_fields}.after_name();
+  if (only_fields) return read;
   if (auto* lexemes = std::get_if<std::vector<lexeme>>(&read); lexemes && at_lowercase_predicate(in))
     return condition_or_words(std::move(*lexemes), *name, text);
   return read;

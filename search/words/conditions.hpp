@@ -16,8 +16,9 @@ struct no_condition {};
 
 /// Reads the condition that begins at `at` of a text in UTF-8; the last lexeme ends where it ends. A problem
 /// for a spelling that troupe has no equal of. Conditions that are spelt with words (`price IS NULL`) are
-/// read only in a filter: a query may be looking for these words.
-std::variant<no_condition, std::vector<lexeme>, query_problem> read_condition(std::string_view text,
-                                                                              std::size_t at, bool in_filter);
+/// read only in a filter: a query may be looking for these words. With `only_fields`, `stock: 0` and
+/// `made in (china)` do not also stand for their words.
+std::variant<no_condition, std::vector<lexeme>, query_problem>
+read_condition(std::string_view text, std::size_t at, bool in_filter, bool only_fields = false);
 
 } // namespace troupe::search

@@ -19,6 +19,7 @@ query_node make_node(type tag, const lexeme& from, std::string_view field) {
   query_node node;
   node.tag = tag;
   node.field = field;
+  node.implied = from.implied;
   node.begin = from.begin;
   node.end = from.end;
   return node;
@@ -149,6 +150,9 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
   whole.end = value.end;
   auto node = make_node(type::keyword, whole, field);
   node.op = comparison_of(op.text);
+  node.implied = value.implied;
+  node.quoted = value.tag == lexeme::type::quoted;
+  node.written = value.written;
   const bool ordered = node.op != comparison::equal && node.op != comparison::not_equal;
   const bool bare = value.tag == lexeme::type::word || value.loose;
   if (bare && is_json_number(value.text)) {

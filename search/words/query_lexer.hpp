@@ -34,13 +34,17 @@ struct lexeme {
   /// Of an OR: it joins a condition in lowercase and the same text as words (search/words/conditions.cpp).
   bool loose = false;
   bool listed = false; ///< a value of IN
+  bool implied = false;     ///< A value has this for query_node::implied.
+  bool opens_range = false; ///< A parenthesis has this for query_node::is_range.
+  std::string written = {}; ///< A value has this for query_node::written.
 };
 
-/// What the filter of a search has used so far. Only its lists may make it longer than other filters.
+/// What the filter of a search or a change has used. Only its lists may make it longer than other filters.
 struct filter_usage {
   std::size_t listed_values = 0;
   std::size_t other_bytes = 0;
   bool in_array = false;
+  bool of_change = false; ///< The name of a field then means that field, and never a word.
 };
 
 /// The lexemes of a query; the last one has type `end`. A problem if the query is too long, not UTF-8, or

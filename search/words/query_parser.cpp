@@ -24,6 +24,9 @@ namespace {
 class parser {
 public:
   enum class purpose { query, filter, search_filter, whole_filter };
+  static bool takes_long_lists(purpose p) {
+    return p == purpose::search_filter || p == purpose::whole_filter;
+  }
 
   parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for, std::vector<std::string>* free_words,
          std::optional<std::int64_t> now_ms)
@@ -209,6 +212,7 @@ private:
     auto inside = read_any(depth + 1);
     if (!inside) return std::nullopt;
     if (now().tag != type::close) return fail("This parenthesis is never closed.", open.begin, open.end);
+    if (open.opens_range) inside->is_range = true;
     inside->begin = open.begin;
     inside->end = now().end;
     ++at_;
@@ -274,7 +278,7 @@ private:
     if (value.tag != type::word && value.tag != type::quoted)
       return fail(op.text + " needs a value after it.", op.begin, op.end);
     auto read = comparison_leaf(name.text, op, value, now_ms_);
-    if (auto* one = std::get_if<query_node>(&read); one && value.listed && purpose_ == purpose::search_filter)
+    if (auto* one = std::get_if<query_node>(&read); one && value.listed && takes_long_lists(purpose_))
       one->continues_list = lexemes_[at_ - 3].tag == type::either;
     ++at_;
     auto node = made(std::move(read));
@@ -329,8 +333,8 @@ private:
 std::variant<query_node, query_problem> parse(std::string_view text, analyzer& words,
                                               parser::purpose what_for, std::vector<std::string>* free_words,
                                               std::optional<std::int64_t> now_ms) {
-  filter_usage usage;
-  auto* of_search = what_for == parser::purpose::search_filter ? &usage : nullptr;
+  filter_usage usage{.of_change = what_for == parser::purpose::whole_filter};
+  auto* of_search = parser::takes_long_lists(what_for) ? &usage : nullptr;
   auto lexemes = what_for != parser::purpose::query ? split_filter(text, of_search) : split_query(text);
   if (auto* bad = std::get_if<query_problem>(&lexemes)) return std::move(*bad);
   return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for, free_words, now_ms}.run();
@@ -366,11 +370,12 @@ std::variant<query_node, query_problem> parse_search_filter(std::string_view tex
 }
 
 std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
+                                                           std::vector<std::string>& free_words,
                                                            std::int64_t now_ms) {
   if (json_cursor in{text}; is_json_filter(text) && has_empty_element(in))
     return query_problem{"An array or one of its elements is empty.", 0,
                          static_cast<std::uint32_t>(text.size())};
-  return parse(text, words, parser::purpose::whole_filter, nullptr, now_ms);
+  return parse(text, words, parser::purpose::whole_filter, &free_words, now_ms);
 }
 
 } // namespace troupe::search

@@ -25,8 +25,10 @@ std::variant<query_node, query_problem> parse_filter(std::string_view text, anal
 std::variant<query_node, query_problem> parse_search_filter(std::string_view text, analyzer& words,
                                                             std::vector<std::string>& free_words,
                                                             std::int64_t now_ms);
-/// Also refuses the parts that parse_filter() ignores: those without words, and empty elements of an array.
+/// The same for a change, where the name of a field is never a word. It refuses the parts that a search
+/// ignores: those without words, and empty elements of an array.
 std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
+                                                           std::vector<std::string>& free_words,
                                                            std::int64_t now_ms);
 
 } // namespace troupe::search

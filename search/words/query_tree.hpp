@@ -40,12 +40,14 @@ struct query_node {
 
   type tag = type::everything;
   bool negated = false;    ///< only as a child of all_of
-  bool quoted = false;     ///< a word or phrase in quotation marks, which has no synonyms
+  bool quoted = false;     ///< in quotation marks; such a word or phrase has no synonyms
   bool more_first = false; ///< of any_of: each child that matches counts, however long the document is
   bool all_first = false;  ///< with more_first, or of a preferred all_of: what has all children ranks first
   bool guessed = false;    ///< of a child of more_first: what only such children match ranks last
   bool unmarked = false;   ///< neither it nor its children are highlighted
   bool continues_list = false; ///< a value of IN behind the first, in the filter of a search
+  bool implied = false;        ///< It is only one of the meanings of `a=null`, `a:true` or `a:1.5`.
+  bool is_range = false;       ///< This all_of was written as one range, such as `sizes 39 TO 41`.
   double weight = 1;       ///< factor of the score
   std::string field;       ///< of text nodes: only in this JSON field; empty: in every text
   /// See `type`. Of a time: as written; empty for `now-7d`, which numbers are compared with too.
@@ -66,7 +68,23 @@ struct query_node {
   /// the whole dictionary, so copies share them.
   std::shared_ptr<const std::vector<std::uint32_t>> found_terms = {};
   bool has_other_forms = false; ///< some of those are also the terms of words that do not fit
+  /// A comparison whose value has no quotation marks keeps the text after its sign, beyond that value.
+  std::string written = {};
 };
+
+/// Whether it is a word, a phrase, or the beginning or a variant of a word.
+inline bool matches_words(const query_node& node) {
+  using enum query_node::type;
+  return node.tag == word || node.tag == phrase || node.tag == prefix || node.tag == fuzzy;
+}
+
+/// Returns the first node of a tree that fits, or null.
+inline const query_node* find_node(const query_node& tree, bool (*fits)(const query_node&)) {
+  if (fits(tree)) return &tree;
+  for (const auto& child : tree.children)
+    if (const auto* found = find_node(child, fits)) return found;
+  return nullptr;
+}
 
 /// Limits of one query, beside limits::search_query_bytes_max. A query beyond them is refused as too complex.
 inline constexpr std::size_t query_nodes_max = 256;

@@ -15,13 +15,18 @@ struct matches : testing::Test, store {
   std::int64_t clock_ms = 1'800'000'000'000; ///< 2027-01-15
   filter_progress progress;
   keys deleted;
+  std::string warnings;
+  filter_selection how;
+  std::optional<key_ranges> readable;
 
   /// Begins with pages of two keys. Returns the refusal, if there is one.
   std::string erase_where(std::string filter, std::string prefix = "p/") {
     std::string refused;
     const auto list = [&](search_request asked) {
       if (asked.now_ms == 0) asked.now_ms = clock_ms;
-      const auto page = index.search(asked);
+      const auto page = index.search(asked, readable ? &*readable : nullptr);
+      for (const auto& one : page.warnings)
+        warnings += one;
       refused = page.detail;
       return page.code == search_outcome::ok ? std::optional{page} : std::nullopt;
     };
@@ -34,10 +39,26 @@ struct matches : testing::Test, store {
         erase(deleted.emplace_back(std::get<delete_operation>(one).key));
       return out;
     };
-    filter_change run{.selected = {"", std::move(prefix), std::move(filter)}, .batch_keys = 2};
+    how.prefix = std::move(prefix);
+    how.filter = std::move(filter);
+    warnings.clear();
+    filter_change run{.selected = how, .batch_keys = 2};
     while (!run.progress.done && run.step(list, write))
       progress = run.progress;
     return refused;
+  }
+
+  void add_shop() {
+    add_collection(
+        "p", {},
+        {R"({"id":1,"zip":"10001","city":"New York","run":"a","shop":1,"on":true,"seen":1700000000})",
+         R"({"id":2,"zip":"02101","city":"Boston","run":"b","shop":1,"on":false,"room":"küche"})"});
+  }
+  std::string warnings_of_search(std::string filter) const {
+    search_request asked;
+    asked.filter = std::move(filter);
+    const auto found = answer(asked, readable ? &*readable : nullptr);
+    return found.warnings.empty() ? "" : found.warnings.front();
   }
 };
 
@@ -95,6 +116,119 @@ TEST_F(matches, need_a_filter_that_leaves_no_doubt) {
   EXPECT_EQ(erase_where(R"([ "price>0" , ["price=2","price=3"]])"), "");
   EXPECT_EQ(erase_where("*"), "");
   EXPECT_EQ(deleted, keys{"p/0"});
+}
+
+using texts = std::map<std::string, std::string>;
+
+TEST_F(matches, are_refused_for_a_slip_that_would_widen_them) {
+  for (const auto& [filter, advice] : texts{{R"(id NOT IN ["1"])", "write id=1"},
+                                            {R"(id NOT IN [1, "2"])", "write id=2"},
+                                            {R"(["id:!=\"1\""])", "write id=1"},
+                                            {"NOT zip=10001", R"(write zip="10001")"},
+                                            {R"(-(shop=1 on="true"))", "write on=true"},
+                                            {"-on:yes", "only booleans"},
+                                            {"zip NOT BETWEEN 1 AND 5", "only strings"},
+                                            {"NOT seen>2020-01-01", "only numbers"},
+                                            {"NOT run>now-1d", "no time"},
+                                            {"city!=New York", R"(write city!="New York")"},
+                                            {"(NOT city = new york) shop=1", R"(write city="New York")"},
+                                            {"run!= AND shop=1", "has no value"},
+                                            {"run != or (shop=1)", "has no value"},
+                                            {"run:!= AND shop=1", "has no value"},
+                                            {"run!= AND NOT shop=2", "has no value"},
+                                            {"run!= shop=1", "shop=1"},
+                                            {"-run: AND shop=1", "lacks a value"},
+                                            {R"(run!="a,b")", "IN ["}}) {
+    add_shop();
+    EXPECT_THAT(erase_where(filter), HasSubstr(advice)) << filter;
+  }
+  EXPECT_EQ(deleted, keys{});
+}
+
+TEST_F(matches, are_not_refused_for_what_only_resembles_a_slip) {
+  add_shop();
+  how.dry_run = true;
+  for (const auto* filter :
+       {"id!=null", "zip NOT IN [10001]", "NOT id='1'", R"(NOT (id=1 OR id="1"))", "-on:true", "run != OR",
+        "run != OR AND shop=1", "run = OR shop=1", "run != env:prod", "NOT seen<now-1d", "-id:1",
+        R"(city="Acme, Inc.")", R"(city NOT IN ["Acme, Inc."])", "city!=Paris shop=1"}) {
+    EXPECT_EQ(erase_where(filter), "") << filter;
+    EXPECT_EQ(warnings, "") << filter;
+  }
+  EXPECT_EQ(erase_where("unknown<now-30d", "p/empty/"), "");
+  put("p/2", R"({"city":"New"})");
+  EXPECT_EQ(erase_where("city!=New York"), "");
+}
+
+TEST_F(matches, and_searches_name_the_spelling_that_would_match) {
+  add_shop();
+  put("outside", R"({"room":"hall"})");
+  for (const auto& [filter, advice] : texts{{R"(id IN ["1"])", "write id=1"},
+                                            {"zip=10001", R"(write zip="10001")"},
+                                            {"zip!=10001", R"(write zip!="10001")"},
+                                            {"room=KÜCHE", R"(write room="küche")"}}) {
+    EXPECT_EQ(erase_where(filter), "");
+    EXPECT_THAT(warnings, HasSubstr(advice));
+    EXPECT_THAT(warnings_of_search(filter), HasSubstr(advice));
+  }
+  EXPECT_THAT(warnings_of_search("run IN [a, B]"), HasSubstr("write run=b"));
+  EXPECT_EQ(deleted, keys{});
+}
+
+TEST_F(matches, and_their_warnings_depend_only_on_readable_values_of_the_range) {
+  put("p/1", R"({"id":1,"city":"Boston"})");
+  put("q/1", R"({"id":"1","city":"New York"})");
+  EXPECT_THAT(erase_where(R"(-id="1")"), HasSubstr("write id=1"));
+  readable = key_ranges{{"p/"}};
+  EXPECT_EQ(erase_where("city!=New York"), "");
+  EXPECT_EQ(warnings_of_search(R"(city="new york")"), "");
+  EXPECT_THAT(warnings_of_search(R"(id="1")"), HasSubstr("only numbers"));
+}
+
+TEST_F(matches, never_take_the_name_of_a_field_for_a_word) {
+  add_collection("p", {},
+                 {R"({"stock":0})", R"({"made":"china"})", R"({"stock":9,"returns":0,"note":"in stock"})",
+                  R"({"note":"made in China"})"});
+  EXPECT_EQ(erase_where("stock: 0 OR made in (china)"), "");
+  EXPECT_EQ(deleted, (keys{"p/0", "p/1"}));
+}
+
+TEST_F(matches, of_a_range_hold_by_both_readings_of_an_array) {
+  for (const auto& [filter, expected] :
+       std::map<std::string, keys>{{"sizes 39 TO 41", {"p/1"}},
+                                   {"39<=sizes<=41", {"p/1"}},
+                                   {"sizes:[39..41, 50]", {"p/1", "p/2"}},
+                                   {"sizes NOT BETWEEN 39 AND 41", {"p/2"}},
+                                   {"sizes>=39 sizes<=41", {"p/0", "p/1"}}}) {
+    add_collection("p", {}, {R"({"sizes":[36,46]})", R"({"sizes":[36,40]})", R"({"sizes":50})"});
+    EXPECT_EQ(erase_where(filter), "");
+    EXPECT_EQ(std::exchange(deleted, {}), expected) << filter;
+    EXPECT_THAT(warnings, HasSubstr(R"("p/0" has elements)")) << filter;
+  }
+}
+
+TEST_F(matches, take_lists_as_long_as_those_of_a_search) {
+  add_shop();
+  std::string list = "id NOT IN [2";
+  for (std::size_t i = 1; i < limits::search_list_max; ++i)
+    list += "," + std::to_string(i + 2);
+  EXPECT_THAT(erase_where(list + ",0]"), HasSubstr("at most"));
+  EXPECT_EQ(erase_where(list + "]"), "");
+  EXPECT_EQ(deleted, keys{"p/0"});
+}
+
+TEST_F(matches, of_words_get_a_warning_and_are_refused_if_strict) {
+  add_collection("p", {}, {R"({"status":"expired"})", R"({"status":"not expired"})", "[1]"});
+  how.dry_run = true;
+  EXPECT_EQ(erase_where("status:expired"), "");
+  EXPECT_THAT(progress.warnings, testing::ElementsAre(HasSubstr("status=VALUE")));
+  EXPECT_EQ(progress.first_keys, (keys{"p/0", "p/1"}));
+  how = {.filter = {}, .strict = true};
+  for (const auto* filter : {"status:expired", "-expired", "status: expired", "exp*", "status!=Expired"})
+    EXPECT_NE(erase_where(filter), "") << filter;
+  EXPECT_EQ(erase_where("-status=expired"), "");
+  EXPECT_EQ(deleted, keys{"p/1"});
+  EXPECT_EQ(progress.skipped, 1U);
 }
 
 TEST_F(matches, need_every_value_of_the_range_to_be_wholly_indexed) {

@@ -56,6 +56,8 @@ public:
   /// Some time before add(), so that its cache misses overlap with other work.
   void prefetch(std::string_view keyword) const { keywords_.prefetch(keyword); }
   std::string_view keyword(term_id id) const { return keywords_.text(id); }
+  /// Returns term_dictionary::none if no field has this string.
+  term_id find_keyword(std::string_view text) const { return keywords_.find(text); }
   /// Whether one of these slots, which are live, has a fact of this field.
   bool has_any(const slot_table& slots, field_number f, const slot_set& among) const;
 

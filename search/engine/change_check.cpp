@@ -1,0 +1,168 @@
+#include "search/engine/change_check.hpp"
+
+#include "base/ascii.hpp"
+#include "command/facet_text.hpp"
+#include "search/engine/misspelt_comparisons.hpp"
+#include "search/engine/warnings.hpp"
+#include "search/words/query_parser.hpp"
+#include "search/words/query_scanner.hpp"
+
+namespace troupe::search {
+
+namespace {
+
+constexpr std::size_t change_warnings_max = 8;
+
+bool has_condition(const query_node& n) {
+  using enum query_node::type;
+  if (n.tag == all_of || n.tag == any_of) return std::ranges::any_of(n.children, has_condition);
+  return n.tag != everything && n.tag != nothing;
+}
+
+/// Such a word also finds others with the same beginning. The cut may leave out most of a character.
+bool may_be_cut(const query_node& n) {
+  const auto is_long = [](const std::string& term) { return term.size() + 4 > term_bytes_max; };
+  return matches_words(n) && (is_long(n.text) || std::ranges::any_of(n.terms, is_long));
+}
+
+search_result refusal_for_warning(std::string_view warning) {
+  if (constexpr std::string_view part = "filter: "; warning.starts_with(part))
+    warning.remove_prefix(part.size());
+  return bad_search("filter", std::string{warning});
+}
+
+std::string match_of_words(const query_node& n) {
+  if (n.field.empty())
+    return "a text without a field matches words in any form and in all fields; to compare a whole value, "
+           "write name=VALUE";
+  return n.field +
+         ": matches words, also in other forms and within longer texts; to compare the whole value, write " +
+         filter_text(n.field, {"VALUE"});
+}
+
+bool joins_conditions(std::string_view word) {
+  return is_connective(word) || word == "&" || word == "|";
+}
+
+} // namespace
+
+or_refusal<search_plan> plan_change(const search_context& c) {
+  search_plan plan{c, {}, {}, {}, {}};
+  c.pacing.spend(20 * c.request.filter.size());
+  auto read = parse_whole_filter(c.request.filter, c.words(), plan.filter.words, c.request.now_ms);
+  if (const auto* wrong = std::get_if<query_problem>(&read))
+    return bad_search("filter", wrong->detail, wrong->begin, wrong->end);
+  plan.query.tree.emplace();
+  const auto& filter = plan.filter.tree.emplace(std::get<query_node>(std::move(read)));
+  if (!has_condition(filter) && ascii::trimmed(c.request.filter) != "*")
+    return bad_search("filter", "it has no condition; * stands for all values");
+  if (const auto* words = find_node(filter, matches_words); words != nullptr && c.request.strict)
+    return bad_search("filter", "a strict change allows only comparisons, but " + match_of_words(*words),
+                      words->begin, words->end);
+  if (find_node(filter, may_be_cut) != nullptr)
+    return bad_search("filter", "words are compared by their first " + std::to_string(term_bytes_max) +
+                                    " bytes only; compare the whole string, as in name=\"text\"");
+  if (const auto warnings = collection_warnings(plan, false); !warnings.empty())
+    return refusal_for_warning(warnings.front());
+  return plan;
+}
+
+void change_check::add(const engine_indexes& index, const key_ranges* readable, const key_ranges& keys) {
+  auto plan = plan_change({index, request_, readable, space_});
+  if (!plan) {
+    out_ = plan.error();
+    return;
+  }
+  search_result found;
+  found.warnings = filter_mistakes(*plan);
+  mistakes_.add(found, plan->pacing);
+  filter_.tree = std::move(plan->filter.tree);
+  filter_.words = std::move(plan->filter.words);
+  const search_context range{index, request_, &keys, space_};
+  values_.add(range.inverted(), range.view()->visible());
+}
+
+void change_check::refuse(std::string why, const query_node& at) {
+  if (out_.code == search_outcome::ok) out_ = bad_search("filter", std::move(why), at.begin, at.end);
+}
+
+void change_check::warn(const std::string& text) {
+  auto whole = "filter: " + text;
+  if (out_.code == search_outcome::ok && out_.warnings.size() < change_warnings_max &&
+      std::ranges::count(out_.warnings, whole) == 0)
+    out_.warnings.push_back(std::move(whole));
+}
+
+/// An empty variable leaves `run!= AND shop=1` or `run!= shop=1`, where the next word is taken for the value.
+bool change_check::lacks_value(const query_node& n, bool excludes) {
+  query_scanner in{n.written, 0};
+  if (!in.skip_space()) return false;
+  if (auto ahead = in; joins_conditions(n.text) && ahead.value()) {
+    // OR may be Oregon. Then the filter ends, or an operator follows.
+    if (!excludes && ascii::equal_ignoring_case(n.text, "or")) return false;
+    const auto next = ahead.value();
+    return next ? !joins_conditions(next->text) || ascii::equal_ignoring_case(next->text, "not")
+                : ahead.take("(");
+  }
+  if (!in.take("-")) in.take("!");
+  const auto name = in.name();
+  return name && (in.take(":") || !in.comparison().empty()) &&
+         (name->text == "has" || values_.has_field(name->text));
+}
+
+void change_check::check_string(const query_node& n, bool excludes) {
+  const bool is_missing = lacks_value(n, excludes);
+  const auto advice = advice_for_string(n.text);
+  if ((!is_missing && advice.empty()) || values_.has_string(n.field, n.text)) return;
+  if (is_missing)
+    return refuse("the comparison of " + quoted_key(n.field) + " has no value, so " + quoted_key(n.text) +
+                      " would be taken for it; if that is meant, put it into quotation marks",
+                  n);
+  // "red,blue" is a list if red is a value. "Acme, Inc." is just a string that is not there.
+  const auto comma = n.text.find_first_of("|,");
+  if (n.quoted && comma != std::string::npos && !values_.has_string(n.field, n.text.substr(0, comma)) &&
+      !values_.has_string(n.field,
+                          ascii::trimmed(std::string_view{n.text}.substr(n.text.find_last_of("|,") + 1))))
+    return;
+  const auto text = "no value has the whole string " + quoted_key(n.text) + " in " + quoted_key(n.field) +
+                    "; " + std::string{advice};
+  if (excludes || !n.quoted) return refuse(text, n);
+  warn(text);
+}
+
+void change_check::check_leaves(const query_node& n, bool negated) {
+  negated = negated != n.negated;
+  // Each string may cost a scan of its field, so the rest of a long list is trusted.
+  for (const auto& child : std::span{n.children}.first(std::min(n.children.size(), query_nodes_max)))
+    check_leaves(child, negated);
+  if (n.tag == query_node::type::keyword)
+    check_string(n, negated != (n.op == query_node::comparison::not_equal));
+  const auto has = values_.types_of(n.field);
+  if (matches_words(n) && (n.field.empty() || has.string || has.text)) warn(match_of_words(n));
+  if (negated && !n.field.empty() && !n.implied && n.tag != query_node::type::has_field &&
+      has == field_types{})
+    warn("none of these values has the field " + quoted_key(n.field) + ", so it excludes nothing");
+}
+
+search_result change_check::verdict() {
+  if (out_.code != search_outcome::ok || !filter_.tree) return out_;
+  check_leaves(*filter_.tree, false);
+  for (const auto& one : misspelt_comparisons(*filter_.tree, values_, scrutiny::of_change)) {
+    using enum misspelt_comparison::cause;
+    if (one.why == quotes || (one.widens && (one.why == type || request_.strict)))
+      refuse(one.text, *one.node);
+    else
+      warn(one.text);
+  }
+  if (out_.code != search_outcome::ok) return out_;
+  if (const auto common = mistakes_.sum().warnings; !common.empty())
+    return refusal_for_warning(common.front());
+  for (const auto& word : filter_.words)
+    if (const auto name = word.substr(0, word.size() - (word.ends_with(':') ? 1 : 0));
+        values_.has_field(name))
+      return bad_search("filter", "the field " + quoted_key(name) + " lacks a value; write " +
+                                      filter_text(name, {"VALUE"}));
+  return out_;
+}
+
+} // namespace troupe::search

@@ -1,0 +1,70 @@
+#include "search/text/field_values.hpp"
+
+#include <absl/container/flat_hash_set.h>
+
+namespace troupe::search {
+
+bool field_values::source::shows(slot_t stored) const {
+  const auto s = index->slots().from_stored(stored);
+  return among != nullptr ? among->contains(s) : index->slots().live(s);
+}
+
+template <class Fits>
+bool field_values::any_fact(const fact_slots& facts, const Fits& fits) const {
+  constexpr std::size_t step = 256;
+  for (std::size_t i = 0; i < facts.size(); ++i) {
+    if (i % step == step - 1) pacing_.spend(3 * step);
+    if (fits(i)) return true;
+  }
+  return false;
+}
+
+field_types field_values::types_of(const std::string& field) {
+  if (const auto known = known_types_.find(field); known != known_types_.end()) return known->second;
+  field_types out;
+  for (const auto& from : sources_) {
+    const auto column = from.column(field);
+    if (!column) continue;
+    const auto has = [&](const fact_slots& facts) {
+      return any_fact(facts, [&](std::size_t i) { return from.shows(facts[i]); });
+    };
+    out.number = out.number || has(column->numbers.slots) || has(column->large_numbers.slots);
+    out.boolean = out.boolean || has(column->booleans.slots);
+    out.string = out.string || has(column->keywords.slots);
+    out.text = out.text || has(column->long_strings.slots);
+  }
+  return known_types_[field] = out;
+}
+
+bool field_values::has_string(const std::string& field, std::string_view text) const {
+  return std::ranges::any_of(sources_, [&](const source& from) {
+    const auto id = from.index->columns().find_keyword(text);
+    const auto column = id != term_dictionary::none ? from.column(field) : nullptr;
+    return column && any_fact(column->keywords.slots, [&](std::size_t i) {
+             return column->keywords.values[i] == id && from.shows(column->keywords.slots[i]);
+           });
+  });
+}
+
+std::optional<std::string>
+field_values::find_string(const std::string& field, std::size_t most,
+                          const std::function<bool(std::string_view)>& fits) const {
+  constexpr std::size_t remembered_max = 10'000;
+  std::optional<std::string> found;
+  for (const auto& from : sources_) {
+    const auto column = from.column(field);
+    absl::flat_hash_set<term_id> seen;
+    const auto ends = [&](std::size_t i) {
+      const auto id = column->keywords.values[i];
+      if (!from.shows(column->keywords.slots[i]) || seen.contains(id)) return false;
+      if (seen.size() < remembered_max) seen.insert(id);
+      pacing_.spend(50);
+      if (const auto text = from.index->columns().keyword(id); fits(text)) found = text;
+      return found || --most == 0;
+    };
+    if (column && any_fact(column->keywords.slots, ends)) break;
+  }
+  return found;
+}
+
+} // namespace troupe::search

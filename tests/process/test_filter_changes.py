@@ -5,10 +5,10 @@ import time
 
 import pytest
 from support.access import ask, manage, new_user, start_with_access_control
-from support.cli import INVALID, NO, UNKNOWN, Cli, peers
+from support.cli import INVALID, NO, OK, UNKNOWN, Cli, peers
 from support.cluster import Cluster
 
-from troupe import DatabaseClient, OutcomeUnknown
+from troupe import BadSearch, DatabaseClient, OutcomeUnknown
 
 DELETE, PATCH = "POST /v1/search/delete", "POST /v1/search/patch"
 ODD = {"prefix": "p/", "filter": "odd=true"}
@@ -103,6 +103,22 @@ def test_the_command_line(cluster, db):
     patch = json.dumps({"note": "x" * 800}).encode()  # so that bytes end the batches
     assert cli.ok("patch", "--collection", "p", "--filter", "odd=true", stdin=patch) == b"1200 matched, 1200 patched\n"
     delete = ("del", "--prefix", "p/", "--filter")
-    assert cli.ok(*delete, "has:note", "--dry-run") == b"1200 matched, 0 deleted (dry run)\n"
+    code, counted, said = cli(*delete, "has:note", "--dry-run", "--strict")
+    assert (code, counted) == (OK, b"1200 matched, 0 deleted (dry run)\n") and '"p/0001", "p/0003"' in said
+    assert "strict" in cli.refused(*delete, "note:x*", "--strict", code=INVALID)
     assert json.loads(cli.ok("--output", "json", *delete, "has:note"))["changed"] == db.count("p/") == 1200
     cli.refused(*delete, "odd=true", code=NO)
+
+
+def test_a_strict_change_takes_a_long_list_and_no_words(db):
+    db.bulk_set({"p/n1": {"n": 1}, "p/n2": {"n": -1}})
+    listed = db.delete_where(f"n IN {list(range(10_000))}", collection="p", strict=True, dry_run=True)
+    assert listed.first_keys == ("p/n1",)
+    with pytest.raises(BadSearch, match="strict"):
+        db.patch_where("n:1", {}, collection="p", strict=True)
+
+
+def test_mcp_answers_a_misspelt_comparison_with_a_warning(cluster, db):
+    search = {"name": "search", "arguments": {"collection": "p", "filter": 'odd="true"'}}
+    result = manage(cluster, "POST /mcp", {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": search})["result"]
+    assert not result.get("isError") and "write odd=true" in result["content"][0]["text"]

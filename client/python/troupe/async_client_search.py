@@ -162,15 +162,22 @@ class AsyncSearchMethods(AsyncClientBase):
         return search.results_of(protocol.json_in(answer))
 
     async def delete_where(
-        self, filter: str, *, collection: Optional[str] = None, prefix: Optional[Key] = None, dry_run: bool = False
+        self,
+        filter: str,
+        *,
+        collection: Optional[str] = None,
+        prefix: Optional[Key] = None,
+        dry_run: bool = False,
+        strict: bool = False,
     ) -> WhereResult:
         """Deletes the values of a collection or prefix that pass a filter; with ``dry_run`` it only counts them.
 
         It works in batches, however long that takes. After an error, at least its ``done`` values are changed.
-        Raises BadSearch for a filter that is empty or has a warning, and for keys that are not all indexed.
+        Raises BadSearch for a filter that is empty or looks mistaken, and for keys that are not all indexed.
+        With ``strict`` it also refuses to match words, and skips values that are no JSON objects.
         """
         return await self._change_where(
-            "/v1/search/delete", filter=filter, collection=collection, prefix=prefix, dry_run=dry_run
+            "/v1/search/delete", strict, filter=filter, collection=collection, prefix=prefix, dry_run=dry_run
         )
 
     async def patch_where(
@@ -181,14 +188,17 @@ class AsyncSearchMethods(AsyncClientBase):
         collection: Optional[str] = None,
         prefix: Optional[Key] = None,
         dry_run: bool = False,
+        strict: bool = False,
     ) -> WhereResult:
         """As ``delete_where``, but applies a JSON Merge Patch to each value, as ``patch`` does."""
         patch = decode(*encode(protocol.merge_patch(patch)))  # as ``patch`` would send it
         return await self._change_where(
-            "/v1/search/patch", filter=filter, patch=patch, collection=collection, prefix=prefix, dry_run=dry_run
+            "/v1/search/patch", strict,
+            filter=filter, patch=patch, collection=collection, prefix=prefix, dry_run=dry_run,
         )
 
-    async def _change_where(self, target: str, **members: Any) -> WhereResult:
+    async def _change_where(self, target: str, strict: bool, **members: Any) -> WhereResult:
+        members["strict"] = strict or None  # A node of 0.5.0 does not know the name.
         sums, cursor = WhereResult(), None
         try:
             while True:

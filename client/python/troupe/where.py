@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass, replace
-from typing import Any, Dict, Optional
+from dataclasses import dataclass, field, replace
+from typing import Any, Dict, Optional, Tuple
 
 from . import protocol, search
 from .retries import Request
 from .settings import Settings
+from .values import Key, key_from_json
+from .write_warnings import log_warnings
+
+_FIRST_KEYS_MAX = 10
+_WARNINGS_MAX = 21
 
 
 @dataclass(frozen=True)
@@ -18,8 +23,11 @@ class WhereResult:
     matched: int = 0
     changed: int = 0
     conflicts: int = 0  #: matches that were left alone, because others kept writing them
-    skipped: int = 0  #: matches that a patch left alone, because they are no JSON objects
+    skipped: int = 0  #: matches that were left alone, because they are no JSON objects
     revision: int = 0  #: all changes have at most this one
+    #: A dry run names the first keys that it would change.
+    first_keys: Tuple[Key, ...] = field(default=(), compare=False)
+    warnings: Tuple[str, ...] = field(default=(), compare=False)  #: They are logged too.
 
 
 def request(target: str, settings: Settings, cursor: Optional[str], members: Dict[str, Any]) -> Request:
@@ -32,4 +40,11 @@ def request(target: str, settings: Settings, cursor: Optional[str], members: Dic
 def added(sums: WhereResult, part: Dict[str, Any]) -> WhereResult:
     names = ("matched", "changed", "conflicts", "skipped")
     counts = {name: getattr(sums, name) + protocol.field(part, name) for name in names}
-    return WhereResult(**counts, revision=protocol.field(part, "revision"))
+    keys = sums.first_keys + tuple(map(key_from_json, part.get("first_keys", ())))
+    new = log_warnings({"warnings": [text for text in part.get("warnings", ()) if text not in sums.warnings]})
+    return WhereResult(
+        **counts,
+        revision=protocol.field(part, "revision"),
+        first_keys=keys[:_FIRST_KEYS_MAX],
+        warnings=(sums.warnings + new)[:_WARNINGS_MAX],
+    )

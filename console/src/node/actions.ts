@@ -240,7 +240,9 @@ export function vectorsOf(keys: WireKey[]): Action {
 export const nextHits = (cursor: string, limit: number): Action => get("/v1/search", { cursor, limit });
 
 /** Deletes, unless there is a `patch`. */
-export function changeWhere(where: Pick<Search, "collection" | "prefix" | "filter">, patch?: object): Action {
+type Where = Pick<Search, "collection" | "prefix" | "filter"> & { strict: boolean };
+
+export function changeWhere(where: Where, patch?: object): Action {
   const verb = patch ? "patch" : "delete";
   return {
     ...withJson("POST", `/v1/search/${verb}`, { ...where, patch }),

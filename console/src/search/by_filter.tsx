@@ -1,7 +1,7 @@
 // Patches or deletes what passes the filter, after a dry run has counted it.
 
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { WhereResult } from "troupe";
+import type { Key, WhereResult } from "troupe";
 import { counted, number } from "../lib/format";
 import { jsonMistake, tokens } from "../lib/json";
 import * as actions from "../node/actions";
@@ -14,6 +14,9 @@ import { Dialog } from "../ui/dialog";
 import { Failed, Notice, toast } from "../ui/feedback";
 
 const VERBS = { Patch: "Patch", Delete: "Delete" };
+const SHOWN_MAX = 3;
+
+const textOfKey = (key: Key) => (typeof key === "string" ? key : new TextDecoder().decode(key));
 
 interface Props {
   search: actions.Search;
@@ -29,11 +32,13 @@ function patchIn(text: string): object | string {
   return JSON.parse(text) as object;
 }
 
-function reportOf({ changed, conflicts, skipped }: WhereResult, done: string): string {
+function reportOf({ changed, conflicts, skipped, warnings = [] }: WhereResult, done: string): string {
   const values = (count: number) => counted(count, "value was", "values were");
   const left = (count: number, why: string) => (count > 0 ? ` ${values(count)} left alone: ${why}.` : "");
-  const others = left(conflicts, "others kept writing") + left(skipped, "only JSON objects can be patched");
-  return `${values(changed)} ${done}.${others}`;
+  const others = left(conflicts, "others kept writing") + left(skipped, "only JSON objects are changed");
+  // The dry run has shown the other warnings.
+  const ofPatch = warnings.filter((text) => text.startsWith("patch: "));
+  return [`${values(changed)} ${done}.${others}`, ...ofPatch].join(" ");
 }
 
 function Ignored({ q, like, near, box, distinct }: actions.Search) {
@@ -47,9 +52,28 @@ function Ignored({ q, like, near, box, distinct }: actions.Search) {
   ) : null;
 }
 
+function Preview({ firstKeys, warnings = [] }: WhereResult) {
+  return (
+    <>
+      {firstKeys && (
+        <p class="muted">
+          It begins with <span class="key">{firstKeys.slice(0, SHOWN_MAX).map(textOfKey).join(", ")}</span>
+        </p>
+      )}
+      {warnings.length > 0 && (
+        <Notice tone="warn" title="Check the filter.">
+          {warnings.slice(0, SHOWN_MAX).map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </Notice>
+      )}
+    </>
+  );
+}
+
 function Confirmation({ search, onClose }: Props) {
   const { collection, prefix, filter = "" } = search;
-  const where = { collection, prefix, filter };
+  const where = { collection, prefix, filter, strict: true };
   const [verb, setVerb] = useState<keyof typeof VERBS>("Patch");
   const [typed, setTyped] = useState("");
   const [changed, setChanged] = useState(0);
@@ -60,7 +84,8 @@ function Confirmation({ search, onClose }: Props) {
     (signal) => withClient(false, { signal }, (db, signal) => db.deleteWhere({ ...where, dryRun: true, signal })),
     [JSON.stringify(where), task.failure],
   );
-  const matched = dry.loading || dry.failure ? undefined : dry.data?.matched;
+  const preview = dry.loading || dry.failure ? undefined : dry.data;
+  const matched = preview && preview.matched - preview.skipped;
   const patch = verb === "Patch" ? patchIn(typed) : undefined;
   const isWrong = typeof patch === "string";
   const done = patch ? "patched" : "deleted";
@@ -84,6 +109,7 @@ function Confirmation({ search, onClose }: Props) {
           {collection ? "in the collection" : "under the prefix"} <span class="key">{collection ?? prefix}</span> with:
         </p>
         <pre class="code">{filter}</pre>
+        {preview && <Preview {...preview} />}
         <Ignored {...search} />
         {patch && (
           <Field

@@ -147,6 +147,7 @@ export async function patchAndDeleteByFilter(visit) {
   const page = await visit.open("n1", "search?collection=shop&q=kettle&mode=text&filter=brand=Moss", CLIPBOARD);
   await button(page, "Patch or delete…").click();
   await sees(dialog(page), "This affects 4 values in the collection shop");
+  await sees(dialog(page), "It begins with shop/1, shop/2, shop/3");
   await sees(dialog(page), "not the search for “kettle”");
   await field(page, "Fields to set").fill('{"n": 9007199254740993}');
   await sees(page, "would round");

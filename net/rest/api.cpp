@@ -1,5 +1,6 @@
 #include "net/rest/api.hpp"
 
+#include "base/ascii.hpp"
 #include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
 #include "net/http/request_checks.hpp"
@@ -47,6 +48,29 @@ credentials read_authorization(std::string_view header) {
   return credentials_of_header(token);
 }
 
+/// Some HTTP libraries send such a body when they are given none.
+bool says_nothing(std::string_view body) {
+  const auto text = ascii::trimmed(body);
+  if (text.starts_with('{')) return ascii::trimmed(text.substr(1)) == "}";
+  return text.empty() || text == "null" || text == "[]" || text == R"("")";
+}
+
+/// Refuses what may be meant to restrain a write, and what its route would not look at.
+parsed<void> check_restraints(const route& by, const http_request& request) {
+  if (by.method == http_method::get) return {};
+  const bool of_keys = by.path.starts_with("/v1/kv");
+  if (by.method == http_method::del && !says_nothing(request.body))
+    return problem(problems::bad_body,
+                   std::string{"a DELETE takes no body, and nothing was deleted"} +
+                       (of_keys ? "; a filter or a dry run goes to POST /v1/search/delete, a list of keys to "
+                                  "POST /v1/bulk, and the revision of one key into the header If-Match"
+                                : ""));
+  if (!of_keys && (request.if_match || request.if_none_match))
+    return problem(problems::bad_header,
+                   "If-Match and If-None-Match belong to /v1/kv/{key}; a transaction has compares for that");
+  return {};
+}
+
 translation handled(const route& by, route_request& request) {
   translation out{by.family, by.handle(request)};
   if (out.call && request.http.authorization && !out.call->from.caller)
@@ -70,6 +94,8 @@ translation http_api::translate(http_request&& request, cluster_id cluster) cons
   if (request.cluster)
     if (auto same = check_cluster(*request.cluster, cluster); !same)
       return {match.family, std::move(same).response()};
+  if (auto heeded = check_restraints(*match.found, request); !heeded)
+    return {match.family, std::move(heeded).response()};
   route_request found{options_, request, *target};
   return handled(*match.found, found);
 }

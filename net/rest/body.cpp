@@ -29,9 +29,6 @@ parsed<json_node> read_body(route_request& request, std::initializer_list<std::s
   const auto& http = request.http;
   if (auto valid = check_parameters(request.target, parameters); !valid) return std::move(valid).response();
   if (auto valid = check_body_headers(http); !valid) return std::move(valid).response();
-  if (http.if_match || http.if_none_match)
-    return problem(problems::bad_header,
-                   "If-Match and If-None-Match belong to /v1/kv/{key}; use compares here");
   // Browsers send bodies of other types, or of none, to any host without asking it first (a CORS preflight).
   if (!http.content_type || essence(*http.content_type) != "application/json")
     return problem(problems::unsupported_media_type,

@@ -1,0 +1,57 @@
+"""A write that would ignore a restraint is refused, and one that does something else than it seems to gets a warning."""
+
+import pytest
+from support.access import ask, manage, new_user, start_with_access_control
+from support.cli import Cli, peers
+from support.cluster import Cluster
+from troupe import DatabaseClient
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("unmeant"), size=1) as made:
+        yield start_with_access_control(made)
+
+
+@pytest.fixture
+def db(cluster):
+    with DatabaseClient(nodes=[cluster.nodes[0].address], token=cluster.token, timeout=60) as made:
+        made.delete_range(all=True)
+        yield made
+
+
+@pytest.mark.parametrize("path", ["kv?prefix=s/", "kv/s/1", "leases/{lease}", "collections/s", "roles/unused",
+                                  "users/{user}", "tokens/{id}"])
+def test_no_deletion_ignores_a_body_a_condition_or_a_parameter(cluster, db, path):
+    lease = db.grant_lease(600)
+    db.set("s/1", 1, lease=lease)
+    db.put_collection("s")
+    db.put_role("unused")
+    line = "DELETE /v1/" + path.format(lease=lease, **new_user(cluster))
+    refused = manage(cluster, line, {"dry_run": True}, 400)
+    assert ("POST /v1/search/delete" in refused["detail"]) == path.startswith("kv")
+    manage(cluster, line + ("&" if "?" in line else "?") + "dry_run=true", status=400)
+    ask(cluster.nodes[0], cluster.token, line, None, 412 if path == "kv/s/1" else 400, {"If-Match": '"999999"'})
+    assert db.get("s/1") == 1
+    manage(cluster, line, {})
+
+
+def test_a_patch_warns_of_a_dotted_name_that_was_meant_as_a_path(cluster, db):
+    db.set("p/1", {"stock": {"shop": 1}, "a": {"b": {}}, "example": 1})
+    for patch, count in (({"a": {"b.c": 1}}, 1), ({"stock.shop": None}, 1), ({"example.com": 1.5}, 0)):
+        assert len(db.patch_where("*", patch, prefix="p/", dry_run=True).warnings) == count
+    cli = Cli(peers(cluster))
+    assert 'write {"stock": {"shop": ...}}' in cli("patch", "p/1", '{"stock.shop": 2}')[2]
+    assert db.get("p/1")["stock.shop"] == 2
+    merge = {"Content-Type": "application/merge-patch+json"}
+    assert ask(cluster.nodes[0], cluster.token, "PATCH /v1/kv/p/1", {"stock.shop": 3}, 200, merge)["warnings"]
+    cli.ok("patch", "p/1", '{"stock.shop": null}')
+
+
+def test_keeping_the_ttl_of_an_absent_key_warns_a_user_who_may_read_it(cluster, db):
+    node, line = cluster.nodes[0], "PUT /v1/kv/s/1?ttl=keep"
+    ask(node, cluster.token, line, {}, 412, {"If-Match": "*"})
+    assert "never expires" in manage(cluster, line, {}, 201)["warnings"][0]
+    assert "warnings" not in manage(cluster, line, {})
+    db.delete("s/1")
+    assert "warnings" not in ask(node, new_user(cluster, write=["s/"])["token"], line, {}, 200)

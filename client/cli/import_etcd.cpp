@@ -123,13 +123,26 @@ private:
   progress line_;
 };
 
-load_summary etcd_summary(const importer::etcd_copy& copy, bool continues) {
+/// Says who may renew the imported leases. It is empty if everybody may.
+result<std::string> lease_owner_notice(client& to) {
+  const auto own = to.access({.own = true});
+  if (!own) return own.error();
+  if (!own->on) return std::string{};
+  const auto owner = own->users.empty() ? "the importer" : "the user " + own->users.front().name;
+  return "the leases belong to " + owner +
+         ", so another user cannot renew them unless it may read and write all keys. Let each program grant "
+         "a new lease and put its keys again, or import its --prefix with its own token";
+}
+
+load_summary etcd_summary(const importer::etcd_copy& copy, bool continues, const std::string& ownership) {
   const auto leases = copy.leases.size();
   auto lines = "source   etcd at revision " + std::to_string(copy.revision) + "; keys get new revisions" +
                (continues ? " above it\n" : "\n") +
                (leases == 0 ? "" : "leases   " + std::to_string(leases) + ", each with its full TTL again\n");
-  return {std::move(lines), [leases, revision = copy.revision](net::json_writer& out) {
+  if (!ownership.empty()) lines += "owner    " + ownership + "\n";
+  return {std::move(lines), [leases, ownership, revision = copy.revision](net::json_writer& out) {
             out.add("etcd_revision", revision).add("leases", leases);
+            if (!ownership.empty()) out.add("warnings", std::vector{ownership});
           }};
 }
 
@@ -146,7 +159,9 @@ exit_code run_import_etcd(const load_arguments& o, const etcd_flags& flags, bool
   if (!keys) return say(o, keys.error());
   if (*keys == 0)
     report(o, "warning", o.prefix.empty() ? "etcd has no keys" : "etcd has no keys with this prefix");
-  const auto summary = etcd_summary(*copy, flags.continue_revisions);
+  const auto ownership = copy->leases.empty() ? std::string{} : lease_owner_notice(to);
+  if (!ownership) return say(o, ownership.error());
+  const auto summary = etcd_summary(*copy, flags.continue_revisions, *ownership);
   if (dry_run) return show_checked(o, *keys, summary);
 
   if (flags.continue_revisions) {

@@ -6,6 +6,7 @@ import json
 
 import grpc
 import pytest
+from support.access import start_with_access_control
 from support.certificates import certificates
 from support.cli import DENIED, INVALID, NO, OK, UNAVAILABLE, Cli, peers
 from support.cluster import Cluster
@@ -118,6 +119,13 @@ def test_leases_keep_their_ids_and_locks_their_order(etcd, source, target, cli):
         assert content(target) == content(source)
     assert [one.lease for one in target.Range(**prefix(b"lock/"), sort_target="CREATE").kvs] == [30, 10, 20]
     assert target.LeaseTimeToLive(ID=20).grantedTTL == 620
+
+
+def test_with_access_control_the_summary_says_who_owns_the_leases(etcd, source, make_cluster):
+    source.Put(key=b"held", lease=source.LeaseGrant(TTL=600).ID)
+    closed = Cli(peers(start_with_access_control(make_cluster(size=1))))
+    summary = closed.ok("import", "--etcd", etcd.url)
+    assert b"the leases belong to the importer" in summary and b"with its own token" in summary
 
 
 def test_a_lease_whose_id_cannot_be_kept_gets_another(etcd, source, target, cli):

@@ -8,6 +8,7 @@
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
+#include "client/cli/restored_collections.hpp"
 #include "client/cli/text_input.hpp"
 #include "client/cli/vector_check.hpp"
 #include "config/limit_settings.hpp"
@@ -89,12 +90,20 @@ result<importer::options> reading_options(const import_arguments& o, dump_lines&
   return reading;
 }
 
+/// A node of release 0.3.0 cannot return vectors, and a sync needs them only for a warning.
+result<query_result> scan_for_sync(client& from, const range_query& range) {
+  auto page = from.scan(range);
+  if (!page && range.vectors && page.error().kind == failure_kind::conflict) return query_result{};
+  return page;
+}
+
 /// A sync through a client, whose failures keep their kinds.
 class client_sync : public importer::prefix_sync {
 public:
   client_sync(client& to, const importer::options& reading, std::optional<std::uint64_t> max_deletes)
-      : prefix_sync({[this, &to](const range_query& range) { return noted(to.scan(range)); },
-                     [this, &to](transaction deletions) { return noted(to.transact(std::move(deletions))); }},
+      : prefix_sync({[this, &to](const range_query& range) { return noted(scan_for_sync(to, range)); },
+                     [this, &to](transaction deletions) { return noted(to.transact(std::move(deletions))); },
+                     [this, &to] { return noted(collections_of(to)); }},
                     reading, max_deletes) {}
   client_sync(client_sync&&) = delete;
 
@@ -133,9 +142,10 @@ result<importer::checked_input> check_input(const import_arguments& o, importer:
                                             client_sync* sync) {
   using sink = const importer::progress_sink&;
   const auto analysed = with_progress(o, "reading", [&](sink shown) { return from.analyse(shown); });
+  if (!analysed && sync) return sync->outcome_of(from.named(analysed.error())).error();
   if (!analysed) return bad_input(from.named(analysed.error()));
-  const auto each = [sync](const importer::item& item) -> troupe::result<void> {
-    if (sync) sync->add(item);
+  const auto each = [sync, &from](const importer::item& item) -> troupe::result<void> {
+    if (sync) sync->add(item, from.about());
     return {};
   };
   const bool preview = o.dry_run || (sync && !from.about().key_field);
@@ -259,17 +269,19 @@ exit_code import_file(import_arguments o) {
   dump_lines lines;
   if (!o.dry_run || o.sync)
     lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)), o.prefix);
-  const auto reading = reading_options(o, lines);
+  auto reading = reading_options(o, lines);
   if (!reading) return say(o, reading.error());
   const auto sync = o.sync ? std::make_unique<client_sync>(*cluster, *reading, o.max_deletes) : nullptr;
   if (sync)
     if (const auto begun = begin_sync(*cluster, o.prefix, *sync); !begun) return say(o, begun.error());
+  if (sync) reading->each_stored = std::bind_front(&client_sync::each_stored, sync.get());
   const auto opened = importer::open_source(o.file, *reading);
   if (!opened) return say(o, bad_input(opened.error()));
   auto& from = **opened;
   const auto checked = check_input(o, from, sync.get());
   if (!checked) return say(o, checked.error());
   report_findings(o, from, checked->items);
+  if (sync) warn(o, sync->warnings());
   report_superseded_vectors(o, lines.superseded_vectors);
   if (o.dry_run) return show_dry_run(o, from, *checked, sync.get());
 
@@ -283,6 +295,7 @@ exit_code import_file(import_arguments o) {
   const auto done = write_items(o, from, loader, sync.get());
   for (const auto& warning : loader.warnings())
     report(o, "warning", warning);
+  warn(o, replacement_warnings(from.about(), loader.replaced()));
   if (!done)
     return loading_stopped(o, loader, done.error(), "The command may be repeated with the same input",
                            sync ? sync->deleted_so_far() : 0);

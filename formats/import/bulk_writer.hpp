@@ -70,9 +70,11 @@ public:
     command_result done;
     if (auto sent = send_(std::exchange(bulk_, {}), items, done); !sent) return sent;
     sent_ += items;
-    for (const auto& one : done.results)
+    for (const auto& one : done.results) {
       if (const auto* guarded = std::get_if<transaction_result>(&one); guarded && !guarded->succeeded)
         ++left_out_;
+      if (const auto* put = std::get_if<put_result>(&one); put && !put->created) ++replaced_;
+    }
     for (auto& warning : done.warnings)
       if (warnings_.size() <= write_warnings_max) warnings_.push_back(std::move(warning));
     refused_vectors_ += count_refused_vectors(done.results);
@@ -81,6 +83,8 @@ public:
 
   std::uint64_t written() const { return sent_ - left_out_; }
   std::uint64_t left_out() const { return left_out_; }
+  /// Counts the puts of keys that existed. The cluster tells that only of keys that the caller may read.
+  std::uint64_t replaced() const { return replaced_; }
   std::uint64_t waiting() const { return waiting_; }
   std::uint64_t refused_vectors() const { return refused_vectors_; }
   /// The first of those about values that search will not find.
@@ -94,6 +98,7 @@ private:
   std::size_t bytes_ = 0;
   std::uint64_t sent_ = 0;
   std::uint64_t left_out_ = 0;
+  std::uint64_t replaced_ = 0;
   std::uint64_t refused_vectors_ = 0;
   std::vector<std::string> warnings_;
 };

@@ -1,76 +1,13 @@
 #include "formats/import/column.hpp"
 
 #include "base/utf8.hpp"
-#include "formats/import/dates.hpp"
 #include "formats/import/numbers.hpp"
-#include "formats/import/points.hpp"
-#include "formats/json/text.hpp"
 
 #include <algorithm>
 
 namespace troupe::importer {
 
 namespace {
-
-template <std::size_t count>
-using words = std::array<std::string_view, count>;
-
-constexpr words<10> missing_marks{"na", "n/a", "#n/a", "nan", "null", "none", "\\n", "-", "\u2013", "\u2014"};
-/// Spreadsheets save booleans in the language of their user.
-constexpr words<5> true_words{"true", "yes", "wahr", "vrai", "verdadero"};
-constexpr words<5> false_words{"false", "no", "falsch", "faux", "falso"};
-/// Only in a column that is said to be boolean.
-constexpr words<4> short_true_words{"1", "y", "t", "on"};
-constexpr words<4> short_false_words{"0", "n", "f", "off"};
-
-template <std::size_t count>
-bool is_one_of(std::string_view cell, const words<count>& list) {
-  return std::ranges::any_of(list, [cell](std::string_view word) { return same_name(cell, word); });
-}
-
-std::optional<cell_kind> kind_of_number(std::string_view cell) {
-  std::string unused;
-  const auto with_point = append_cell_number(unused, cell, '.');
-  const auto mark = std::ranges::find_if(cell, [](char c) { return c == '.' || c == ','; });
-  unused.clear();
-  const auto with_comma = mark == cell.end() ? with_point : append_cell_number(unused, cell, ',');
-  if (with_point == number_kind::none && with_comma == number_kind::none) return std::nullopt;
-  if (with_point == number_kind::code || with_comma == number_kind::code) return cell_kind::code;
-  if (with_comma == number_kind::address) return cell_kind::address;
-  if (mark == cell.end()) return cell_kind::number;
-  if (with_comma == number_kind::none) return cell_kind::point_number;
-  if (with_point == number_kind::none) return cell_kind::comma_number;
-  return *mark == '.' ? cell_kind::point_either : cell_kind::comma_either;
-}
-
-/// `expected`: the column is said to hold dates.
-cell_kind kind_of_date(const written_date& date, bool expected) {
-  const bool day_first = date.exists();
-  const bool month_first = date.separator != 0 ? date.month_first().exists() : day_first;
-  if (!day_first && !month_first) return cell_kind::text;
-  // 1.2.10 and 10-11-12 are versions and codes more often than dates.
-  if (date.short_year && !expected)
-    return date.separator == '.' || date.separator == '-' ? cell_kind::text : cell_kind::short_date;
-  if (date.separator == 0 || date.day == date.month) return cell_kind::date;
-  if (day_first != month_first) return day_first ? cell_kind::dmy_date : cell_kind::mdy_date;
-  return date.separator == '.' ? cell_kind::dotted_date : cell_kind::date_either;
-}
-
-cell_kind classify(std::string_view cell, bool type_given, std::size_t& fraction_digits) {
-  if (is_digit(cell.back()))
-    if (const auto kind = kind_of_number(cell)) return *kind;
-  if (const auto date = read_date(cell)) {
-    fraction_digits = std::max(fraction_digits, date->fraction.size());
-    return kind_of_date(*date, type_given);
-  }
-  if (const auto bare = without_unit(cell); bare.size() < cell.size())
-    if (const auto kind = kind_of_number(bare)) return type_given ? *kind : cell_kind::amount;
-  constexpr std::size_t longest_word = 9;
-  if (cell.size() > longest_word) return cell_kind::text;
-  if (is_one_of(cell, missing_marks)) return cell_kind::missing;
-  if (same_name(cell, "no")) return cell_kind::no;
-  return is_one_of(cell, true_words) || is_one_of(cell, false_words) ? cell_kind::boolean : cell_kind::text;
-}
 
 bool is_list_of_integers(std::string_view cell) {
   return is_digit(cell.front()) && is_digit(cell.back()) && cell.find(',') != std::string_view::npos &&
@@ -112,19 +49,6 @@ std::pair<const char*, const char*> wording_of(column_type type) {
 
 } // namespace
 
-cell_kind kind_of(std::string_view cell) {
-  std::size_t unused = 0;
-  return classify(cell, false, unused);
-}
-
-bool is_number(cell_kind kind) {
-  return kind >= cell_kind::number && kind <= cell_kind::comma_either;
-}
-
-bool is_date(cell_kind kind) {
-  return kind >= cell_kind::date;
-}
-
 void column::observe(std::string_view cell, place where) {
   constexpr std::size_t example_bytes_max = 100;
   ++cells_;
@@ -136,7 +60,7 @@ void column::observe(std::string_view cell, place where) {
       ++numbers_as_text_;
   }
   if (given_ == column_type::list) return observe_separators(cell);
-  const auto kind = classify(cell, given_.has_value(), fraction_digits_);
+  const auto kind = classify(cell, given_.has_value(), reading_.fraction_digits);
   if ((kind == cell_kind::comma_number || kind == cell_kind::text) && is_list_of_integers(cell)) {
     ++(kind == cell_kind::comma_number ? lists_ : longer_lists_);
   }
@@ -151,8 +75,8 @@ void column::observe(std::string_view cell, place where) {
 }
 
 void column::observe_separators(std::string_view cell) {
-  for (std::size_t i = 0; i < separator_ && !is_bracketed(cell); ++i)
-    if (cell.find(list_separators[i]) != std::string_view::npos) separator_ = i;
+  for (std::size_t i = 0; i < list_separators.find(reading_.separator) && !is_bracketed(cell); ++i)
+    if (cell.find(list_separators[i]) != std::string_view::npos) reading_.separator = list_separators[i];
 }
 
 std::uint64_t column::count(kinds some) const {
@@ -294,6 +218,9 @@ column::tally column::misfits(column_type type) const {
     const auto kind = static_cast<cell_kind>(i);
     const auto& cells = tallies_[i];
     if (cells.count == 0 || kind == cell_kind::missing || has_type(kind, type)) continue;
+    if (std::string unused;
+        reading_.is_forced && kind != cell_kind::text && reading_.append(unused, cells.example))
+      continue;
     const auto count = all.count + cells.count;
     if (all.count == 0 || cells.first.line < all.first.line) all = cells;
     all.count = count;
@@ -301,74 +228,83 @@ column::tally column::misfits(column_type type) const {
   return all;
 }
 
-result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings) {
-  const auto type = !given_                          ? likely_type(mark, warnings)
-                    : *given_ == column_type::number ? number_type(mark, warnings)
-                    : *given_ == column_type::date   ? date_type()
-                                                     : result<column_type>{*given_};
-  if (!type) return type.error();
-  type_ = *type;
-  const auto& missing = of(cell_kind::missing);
-  const auto title = "column " + in_quotes(name_);
-  if (const auto others = misfits(type_); !given_ && others.count > 0) {
-    const auto but = " has " + noun_of(type_) + "s but for " + counted(others.count, "cell") + ", such as " +
-                     example(others);
-    // "yes", "no" and "maybe" are three words.
-    if (type_ == column_type::boolean || 2 * others.count >= cells_ - missing.count) {
-      type_ = column_type::text;
-      warnings.push_back(title + but + "; the whole column stays text");
-    } else {
-      warnings.push_back(title + but + "; such cells stay text, which comparisons do not find. " +
-                         type_flag(name_, column_type::text) + " keeps the whole column as text");
-    }
+std::string column::but_for(const tally& others) const {
+  return "column " + in_quotes(name_) + " has " + noun_of(type()) + "s but for " +
+         counted(others.count, "cell") + ", such as " + example(others);
+}
+
+result<void> column::decide_by_cells(usual_mark mark, std::vector<std::string>& warnings) {
+  const auto found = !given_                          ? likely_type(mark, warnings)
+                     : *given_ == column_type::number ? number_type(mark, warnings)
+                     : *given_ == column_type::date   ? date_type()
+                                                      : result<column_type>{*given_};
+  if (!found) return found.error();
+  reading_.type = *found;
+  const auto others = misfits(type());
+  // "yes", "no" and "maybe" are three words.
+  if (!given_ && others.count > 0 &&
+      (type() == column_type::boolean || 2 * others.count >= cells_ - of(cell_kind::missing).count)) {
+    warnings.push_back(but_for(others) + "; the whole column stays text");
+    reading_.type = column_type::text;
   }
-  if (type_ != column_type::text && missing.count > 0)
+  return {};
+}
+
+/// Fails if a cell has the other order of day and month, or the other decimal mark, than the stored records.
+result<void> column::check_agreement(column_type stored) {
+  const auto other = other_reading_of(stored);
+  const auto& against = of(other == column_type::number          ? cell_kind::point_number
+                           : other == column_type::decimal_comma ? cell_kind::comma_number
+                           : other == column_type::date_mdy      ? cell_kind::mdy_date
+                                                                 : cell_kind::dmy_date);
+  if (against.count == 0) return {};
+  question_ = {"column " + in_quotes(name_) + ": " + example(against) +
+                   " contradicts the stored records, which were read as " + std::string{to_string(stored)} +
+                   ", so unchanged cells would get other values",
+               {{"--type", name_ + "=" + std::string{to_string(other)}, wording_of(other).first}}};
+  return refusal(question_.text + ". Nothing was changed; correct the cell, or add " +
+                 type_flag(name_, other));
+}
+
+result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings,
+                            const stored_column* stored) {
+  std::vector<std::string> own_warnings;
+  auto decided = decide_by_cells(mark, own_warnings);
+  const auto kept =
+      stored != nullptr ? stored->reading_instead_of(reading_, decided.has_value()) : std::nullopt;
+  const auto title = "column " + in_quotes(name_);
+  // An option decides, unless it leaves the order of dates or a decimal comma to the cells.
+  const bool is_overridden = kept && given_ == type() && given_ != column_type::date && kept->type != type();
+  if (is_overridden && given_ == column_type::number)
+    warnings.push_back(title + " is read with a decimal point, unlike its stored records; " +
+                       type_flag(name_, kept->type) + " keeps them");
+  if (!kept || is_overridden) {
+    warnings.insert(warnings.end(), own_warnings.begin(), own_warnings.end());
+    if (!decided) return decided;
+  } else {
+    if (kept->type != type() && stored->proves(*kept))
+      if (auto agrees = check_agreement(kept->type); !agrees) return agrees;
+    if (decided && (kept->type != type() || kept->separator != reading_.separator))
+      warnings.push_back(title + " is read as " + std::string{to_string(kept->type)} +
+                         ", like its stored records" +
+                         (kept->type != type() ? "; " + type_flag(name_, type()) + " changes them" : ""));
+    reading_ = *kept;
+  }
+  if (const auto others = misfits(type()); !given_ && others.count > 0)
+    warnings.push_back(but_for(others) + "; such cells stay text, which comparisons do not find. " +
+                       type_flag(name_, column_type::text) + " keeps the whole column as text");
+  if (const auto& missing = of(cell_kind::missing); type() != column_type::text && missing.count > 0)
     warnings.push_back(title + ": left out " + counted(missing.count, "cell") + " without a value, such as " +
                        example(missing));
   return {};
 }
 
-bool column::append_typed(std::string& out, std::string_view cell) const {
-  if (type_ == column_type::number || type_ == column_type::decimal_comma)
-    return append_cell_number(out, given_ ? without_unit(cell) : cell,
-                              type_ == column_type::number ? '.' : ',') != number_kind::none;
-  if (type_ == column_type::point) {
-    const auto json = point_json(cell);
-    out += json.value_or("");
-    return json.has_value();
-  }
-  if (type_ == column_type::boolean) {
-    const bool truth = is_one_of(cell, true_words) || is_one_of(cell, short_true_words);
-    if (!truth && !is_one_of(cell, false_words) && !is_one_of(cell, short_false_words)) return false;
-    out += truth ? "true" : "false";
-    return true;
-  }
-  auto date = read_date(cell);
-  if (date && type_ == column_type::date_mdy) date = date->month_first();
-  if (!date || !date->exists() || (date->short_year && !given_)) return false;
-  out += '"';
-  append_date(out, *date, fraction_digits_);
-  out += '"';
-  return true;
-}
-
 result<void> column::append(std::string& out, std::string_view cell, place where) const {
-  const auto content =
-      given_ && type_ != column_type::text ? trimmed(without_formula(trimmed(cell))) : trimmed(cell);
-  if (content.empty()) return {};
-  if (type_ == column_type::list) {
-    append_list(out, content, list_separators[separator_]);
-    return {};
-  }
-  if (type_ != column_type::text) {
-    if (append_typed(out, content) || is_one_of(content, missing_marks)) return {};
-    if (given_)
-      return refusal(to_string(where) + ", column " + in_quotes(name_) + ": " + in_quotes(content) +
-                     " does not have the type " + std::string{to_string(type_)} +
-                     "; correct the cell, or use " + type_flag(name_, column_type::text));
-  }
-  net::append_json_string(out, without_formula(cell));
-  return {};
+  if (reading_.append(out, cell) || !given_) return {};
+  return refusal(to_string(where) + ", column " + in_quotes(name_) + ": " +
+                 in_quotes(trimmed(without_formula(trimmed(cell)))) + " does not have the type " +
+                 std::string{to_string(reading_.type)} + "; correct the cell, or use " +
+                 type_flag(name_, column_type::text));
 }
 
 } // namespace troupe::importer

@@ -2,8 +2,7 @@
 
 // The type of a column: inferred from all its cells, then applied to each.
 
-#include "formats/import/fields.hpp"
-#include "formats/import/lists.hpp"
+#include "formats/import/stored_columns.hpp"
 
 #include <array>
 #include <cstdint>
@@ -14,32 +13,6 @@
 #include <vector>
 
 namespace troupe::importer {
-
-/// What a cell can be, seen alone.
-enum class cell_kind : std::uint8_t {
-  text,
-  missing, ///< NA, null, - and the like
-  boolean,
-  no, ///< a boolean, but also Norway
-  code,
-  address,
-  amount,       ///< $5 or 12%: a number only if the type is given, because that drops the unit
-  number,       ///< 12
-  point_number, ///< 1.5
-  comma_number, ///< 1,5
-  point_either, ///< 1.234
-  comma_either, ///< 1,234
-  date,         ///< 2024-04-03
-  dmy_date,     ///< 13/04/2024
-  mdy_date,     ///< 04/13/2024
-  date_either,  ///< 03/04/2024
-  dotted_date,  ///< 03.04.2024: the day comes first, unless other cells disagree
-  short_date,   ///< 13/04/24
-};
-/// `cell`: trimmed, and not empty.
-cell_kind kind_of(std::string_view cell);
-bool is_number(cell_kind kind);
-bool is_date(cell_kind kind);
 
 /// First observe() every cell, then decide(), then append().
 class column {
@@ -58,15 +31,17 @@ public:
 
   /// `cell`: trimmed, and not empty.
   void observe(std::string_view cell, place where);
-  /// Fails if the column can be read in two ways, which open_question() then asks.
-  result<void> decide(usual_mark mark, std::vector<std::string>& warnings);
+  /// Fails if the column can be read in two ways, which open_question() then asks. In a sync, the column
+  /// follows what is `stored`, and also fails if its cells contradict that.
+  result<void> decide(usual_mark mark, std::vector<std::string>& warnings,
+                      const stored_column* stored = nullptr);
   /// Appends the cell as a JSON value, or nothing if it is empty or marks a missing value. A cell of another
   /// type is appended as text, or refused if the type was given.
   result<void> append(std::string& out, std::string_view cell, place where) const;
 
   const std::string& name() const { return name_; }
   const question& open_question() const { return question_; }
-  column_type type() const { return type_; }
+  column_type type() const { return reading_.type; }
   std::uint64_t cells() const { return cells_; }
   /// Whether most cells are numbers that can be read with this decimal mark only.
   bool shows_decimal_point() const { return shows(cell_kind::point_number); }
@@ -88,7 +63,6 @@ private:
     std::string example;
   };
   using kinds = std::initializer_list<cell_kind>;
-  static constexpr std::size_t kind_count = static_cast<std::size_t>(cell_kind::short_date) + 1;
 
   const tally& of(cell_kind kind) const { return tallies_[static_cast<std::size_t>(kind)]; }
   std::uint64_t count(kinds some) const;
@@ -109,20 +83,20 @@ private:
   result<column_type> likely_type(usual_mark mark, std::vector<std::string>& warnings);
   /// The cells that are neither of this type nor missing.
   tally misfits(column_type type) const;
-  bool append_typed(std::string& out, std::string_view cell) const;
+  std::string but_for(const tally& others) const;
+  result<void> decide_by_cells(usual_mark mark, std::vector<std::string>& warnings);
+  result<void> check_agreement(column_type stored);
 
   std::string name_;
   std::optional<column_type> given_;
-  column_type type_ = column_type::text;
+  cell_reading reading_{.is_forced = given_.has_value()};
   question question_;
   std::uint64_t cells_ = 0;
-  std::size_t fraction_digits_ = 0; ///< of seconds, the most in any cell
-  std::array<tally, kind_count> tallies_;
+  std::array<tally, cell_kind_count> tallies_;
   std::uint64_t lists_ = 0;           ///< cells of the kind comma_number that have only digits and commas
   std::uint64_t numbers_as_text_ = 0; ///< such as ="12"
   std::uint64_t longer_lists_ = 0;    ///< such as 1,2,3
   std::uint64_t point_amounts_ = 0;
-  std::size_t separator_ = list_separators.size() - 1; ///< of a list: the first that a cell has
 };
 
 } // namespace troupe::importer

@@ -58,6 +58,9 @@ inline constexpr std::size_t header_rows_max = 10;
 
 using dump_parser = std::function<result<std::vector<operation>>(std::string_view line)>;
 
+/// Is given the key without the prefix, and a valid JSON object.
+using record_visitor = std::function<void(std::string_view key, std::string_view object)>;
+
 struct reading_bounds {
   /// Of a compressed file, and of each part of a workbook.
   std::uint64_t unpacked_bytes_max = std::uint64_t{64} << 30;
@@ -87,6 +90,8 @@ struct options {
   reading_bounds bounds{};
   /// Is told each question before the error that asks it in words.
   std::function<void(const question&)> on_question = [](const question&) {};
+  /// A sync sets this, so that columns are read as they were before. It visits the stored records.
+  std::function<result<void>(const record_visitor&)> each_stored{};
 };
 
 /// Whether the options say that the input is a table.

@@ -181,6 +181,28 @@ private:
     }
   }
 
+  /// For a sync, pairs the strings of the fields that have a given type with the stored values. That takes
+  /// another pass, since the key is known only after the first.
+  result<stored_columns> read_stored() {
+    auto typed = names_;
+    std::erase_if(typed, [this](const auto& name) { return !fields_.at(name).has_given_type; });
+    stored_columns stored{typed};
+    if (typed.empty() || !given().each_stored || !about().key_field) return stored;
+    if (auto rewound = rewind(); !rewound) return rewound.error();
+    for (;;) {
+      const auto more = records_->next();
+      if (!more) return more.error();
+      if (!*more) break;
+      const auto key = key_of_record();
+      if (!key) return key.error();
+      for (std::size_t i = 0; i < typed.size(); ++i)
+        if (const auto value = value_at(records_->members(), typed[i]); value && value->starts_with('"'))
+          stored[i].add_cell(stored_columns::row_of(key->value_or("")), unescaped(*value));
+    }
+    if (auto read = stored.add_stored(given()); !read) return read.error();
+    return stored;
+  }
+
   result<void> decide_fields() {
     auto possible_keys = names_;
     if (has_nested_key_ && !find_name(names_, given().key_field)) possible_keys.push_back(given().key_field);
@@ -196,10 +218,13 @@ private:
       warnings.emplace_back(
           "each object is stored whole, with \"key\" and \"value\"; to store \"value\" alone, "
           "make dump lines with jq -c '.[]'");
-    for (const auto& name : names_) {
+    auto stored = read_stored();
+    if (!stored) return stored.error();
+    for (std::size_t typed = 0; const auto& name : names_) {
       auto& one = fields_.at(name);
       if (one.has_given_type) {
-        if (auto decided = one.strings.decide(column::usual_mark::point, warnings); !decided) {
+        if (auto decided = one.strings.decide(column::usual_mark::point, warnings, &(*stored)[typed++]);
+            !decided) {
           given().on_question(one.strings.open_question());
           return decided;
         }

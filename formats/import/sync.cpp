@@ -1,6 +1,7 @@
 #include "formats/import/sync.hpp"
 
 #include "base/fingerprint.hpp"
+#include "base/json_cursor.hpp"
 
 #include <algorithm>
 
@@ -10,6 +11,19 @@ namespace {
 
 error file_has_changed() {
   return refusal("the file has changed while it was read; nothing was deleted");
+}
+
+range_query all_with_prefix(const std::string& prefix, bool keys_only) {
+  return {.start = prefix, .end = prefix_end(prefix), .keys_only = keys_only, .at = {}};
+}
+
+/// Returns the value without the blanks around it if it is a valid JSON object, and else an empty string.
+std::string_view as_json_object(const key_value& stored) {
+  json_cursor in{stored.value.view()};
+  in.blanks();
+  if (stored.type != media_type::json || !in.sees('{')) return {};
+  const auto object = in.value();
+  return in.finish() ? object : std::string_view{};
 }
 
 } // namespace
@@ -43,8 +57,20 @@ result<void> prefix_sync::begin() {
   return {};
 }
 
-void prefix_sync::add(const item& one) {
-  if (one.put()) last_ = records_.emplace_back(record_of(one.key(), one.put()->value.view()));
+result<void> prefix_sync::each_stored(const record_visitor& visit) const {
+  return each_page(all_with_prefix(given_.prefix, false), [&](const query_result& page) -> result<void> {
+    for (const auto& stored : page.items)
+      if (const auto object = as_json_object(stored); !object.empty())
+        visit(std::string_view{stored.key}.substr(given_.prefix.size()), object);
+    return {};
+  });
+}
+
+void prefix_sync::add(const item& one, const description& about) {
+  if (!one.put()) return;
+  last_ = record_of(one.key(), one.put()->value.view());
+  if (about.key_field) last_.fields = fields_.number_of(one.put()->value.view());
+  records_.push_back(last_);
 }
 
 result<void> prefix_sync::accept(const description& about, const checked_input& checked) {
@@ -66,11 +92,8 @@ void prefix_sync::repeat_from(revision_t first) {
   repeats_ = true;
 }
 
-result<void> prefix_sync::each_page(bool keys_only,
-                                    const std::function<result<void>(const query_result&)>& use) const {
-  for (range_query range{
-           .start = given_.prefix, .end = prefix_end(given_.prefix), .keys_only = keys_only, .at = {}};
-       ;) {
+result<void> prefix_sync::each_page(range_query range, const page_visitor& use) const {
+  for (;;) {
     const auto page = store_.scan(range);
     if (!page) return page.error();
     if (auto used = use(*page); !used || !page->more) return used;
@@ -78,55 +101,129 @@ result<void> prefix_sync::each_page(bool keys_only,
   }
 }
 
-void prefix_sync::compare_with(const key_value& stored, bool expires) {
+bool prefix_sync::compare_with(const key_value& stored, bool expires, std::string_view key_field) {
   const auto hashes = record_of(stored.key, stored.value.view());
   const bool is_newer = stored.mod_revision > begun_;
   auto* in_file = find_key(hashes);
+  auto* same = stored.type == media_type::json && !expires ? find_equal(hashes) : nullptr;
+  const auto object = same != nullptr ? stored.value.view() : as_json_object(stored);
+  ++stored_.keys;
+  if (!object.empty()) ++stored_.objects;
   if (in_file == nullptr) {
     ++(is_newer ? counts_.kept : counts_.deleted);
     if (!is_newer && counts_.deleted <= checked_input::first_items_max)
       counts_.first_deleted.push_back(stored.key);
-    return;
+    return false;
   }
   if (counts_.created > 0) --counts_.created;
-  if (auto* same = find_equal(hashes); same != nullptr && stored.type == media_type::json && !expires) {
-    same->stays = true;
-    ++counts_.unchanged;
-  } else if (repeats_ && is_newer) {
-    in_file->stays = true;
-    ++counts_.kept;
-  } else {
-    ++counts_.updated;
+  if (same != nullptr || (repeats_ && is_newer)) {
+    (same != nullptr ? same : in_file)->stays = true;
+    ++(same != nullptr ? counts_.unchanged : counts_.kept);
+    return false;
   }
+  ++counts_.updated;
+  if (!object.empty() && fields_.lacks_all_of(in_file->fields, object, key_field) && stored_.emptied++ == 0)
+    stored_.first_emptied = stored.key;
+  return true;
+}
+
+/// Vectors are large, so they are read only where values are replaced. Those keys are ascending.
+result<void> prefix_sync::count_lost_vectors(const std::vector<std::string>& replaced) {
+  if (replaced.empty()) return {};
+  const range_query range{
+      .start = replaced.front(), .end = replaced.back() + '\0', .keys_only = true, .at = {}, .vectors = true};
+  return each_page(range, [&](const query_result& page) -> result<void> {
+    for (std::size_t i = 0; i < page.vectors.size(); ++i)
+      if (page.vectors[i].from_client && std::ranges::binary_search(replaced, page.items[i].key) &&
+          stored_.lost_vectors++ == 0)
+        stored_.first_lost_vector = page.items[i].key;
+    return {};
+  });
 }
 
 result<void> prefix_sync::plan(const description& about) {
   counts_.created = records_.size();
-  std::uint64_t stored = 0;
-  auto compared = each_page(false, [&](const query_result& page) -> result<void> {
+  const auto key_field = about.key_field.value_or("");
+  auto compared = each_page(all_with_prefix(given_.prefix, false), [&](const query_result& page) {
+    std::vector<std::string> replaced;
     for (std::size_t i = 0; i < page.items.size(); ++i)
-      compare_with(page.items[i], page.end_of(i) != nullptr);
-    stored += page.items.size();
-    return {};
+      if (compare_with(page.items[i], page.end_of(i) != nullptr, key_field))
+        replaced.push_back(page.items[i].key);
+    return count_lost_vectors(replaced);
   });
-  return compared ? check_deletions(about, stored) : compared;
+  return compared ? check_losses(about) : compared;
 }
 
-result<void> prefix_sync::check_deletions(const description& about, std::uint64_t stored) {
+std::vector<std::string> prefix_sync::warnings() const {
+  if (stored_.lost_vectors == 0) return {};
+  return {"the sync drops the vectors that a client gave to " +
+          counted(stored_.lost_vectors, "changed value") + ", such as " +
+          in_quotes(stored_.first_lost_vector) +
+          "; write those vectors again, or change such values with a patch, which keeps them"};
+}
+
+/// The prefix "shop" includes the keys of "shop-orders/". Returns the name of a collection within the prefix
+/// that would lose keys, and of which the file has none; or else an empty string.
+result<std::string> prefix_sync::emptied_collection() {
+  const auto collections = store_.collections();
+  if (!collections) return collections.error();
+  for (const auto& row : collections->rows()) {
+    const auto& prefix = row->settings.prefix;
+    if (prefix == given_.prefix || !prefix.starts_with(given_.prefix)) continue;
+    bool is_in_file = false;
+    bool has_old_keys = false;
+    const auto read = each_page(all_with_prefix(prefix, true), [&](const query_result& page) -> result<void> {
+      for (const auto& stored : page.items) {
+        is_in_file = is_in_file || find_key(record_of(stored.key, {})) != nullptr;
+        has_old_keys = has_old_keys || stored.mod_revision <= begun_;
+      }
+      return {};
+    });
+    if (!read) return read.error();
+    if (has_old_keys && !is_in_file) return row->name;
+  }
+  return std::string{};
+}
+
+error prefix_sync::needs_max_deletes(const std::string& why, std::uint64_t count) const {
+  const bool replaces = count > counts_.deleted;
+  given_.on_question({why,
+                      {{"--max-deletes", std::to_string(count),
+                        (replaces ? "Replace or delete " : "Delete ") + counted(count, "key")}}});
+  return refusal(why + ". Nothing was changed; if that is meant, add --max-deletes " + std::to_string(count));
+}
+
+result<void> prefix_sync::check_losses(const description& about) {
+  const auto lost = counts_.deleted + stored_.emptied;
   // Only the exact number overrides a sign of damage, so that a script with a generous limit stays protected.
+  if (lost == 0 || max_deletes_ == lost) return {};
+  // Deleted objects lose their fields too, unless the user has given a limit for them.
+  if (stored_.emptied > 0 && (max_deletes_ ? stored_.emptied : lost) > stored_.objects / 2 &&
+      lost > max_deletes_.value_or(0))
+    return needs_max_deletes(
+        "the file may be the wrong one: " + std::to_string(stored_.emptied) + " of " +
+            counted(stored_.objects, "stored object") + ", such as " + in_quotes(stored_.first_emptied) +
+            ", would lose all fields but the key" +
+            (counts_.deleted > 0 ? ", and " + counted(counts_.deleted, "key") + " would be deleted" : ""),
+        lost);
   if (counts_.deleted == 0 || max_deletes_ == counts_.deleted) return {};
+  const auto refuse = [&](const std::string& why) {
+    return needs_max_deletes("the sync would delete " + std::to_string(counts_.deleted) + " of " +
+                                 counted(stored_.keys, "key") + ", such as " +
+                                 listed_names(counts_.first_deleted) + why,
+                             stored_.emptied > stored_.objects / 2 ? lost : counts_.deleted);
+  };
+  const auto emptied = emptied_collection();
+  if (!emptied) return emptied.error();
+  if (!emptied->empty())
+    return refuse(", and empty the collection " + *emptied + ", whose keys also begin with " +
+                  in_quotes(given_.prefix));
   auto damage = about.damage;
   // Many programs write no last line break. A record that is stored already was not cut.
   if (about.ends_within_line && !find_equal(last_)->stays) damage = "its last line has no line break";
-  if (damage.empty() && counts_.deleted <= max_deletes_.value_or(stored / 2)) return {};
-  const auto count = std::to_string(counts_.deleted);
-  const auto text =
-      "the sync would delete " + count + " of " + counted(stored, "key") + ", such as " +
-      listed_names(counts_.first_deleted) +
-      (!damage.empty() ? ", but the file may be cut or damaged: " + damage
-                       : ", which is more than " + (max_deletes_ ? std::to_string(*max_deletes_) : "half"));
-  given_.on_question({text, {{"--max-deletes", count, "Delete " + counted(counts_.deleted, "key")}}});
-  return refusal(text + ". Nothing was changed; if the file is complete, add --max-deletes " + count);
+  if (!damage.empty()) return refuse(", but the file may be cut or damaged: " + damage);
+  if (counts_.deleted <= max_deletes_.value_or(stored_.keys / 2)) return {};
+  return refuse(", which is more than " + (max_deletes_ ? std::to_string(*max_deletes_) : "half"));
 }
 
 result<bool> prefix_sync::must_write(const item& one) {
@@ -151,7 +248,7 @@ result<void> prefix_sync::delete_absent() {
   constexpr std::size_t key_bytes_at_once_max = 16 << 10;
   if (!std::ranges::all_of(records_, &record::read_again)) return file_has_changed();
   if (counts_.deleted == 0) return {};
-  auto done = each_page(true, [&](const query_result& page) -> result<void> {
+  auto done = each_page(all_with_prefix(given_.prefix, true), [&](const query_result& page) -> result<void> {
     transaction deletions;
     std::size_t bytes = 0;
     for (const auto& stored : page.items) {

@@ -2,9 +2,11 @@
 
 // Makes the keys with a prefix equal to the records of a file, for the command line and for HTTP.
 
+#include "command/collection_table.hpp"
 #include "command/outcome.hpp"
 #include "command/query.hpp"
 #include "formats/import/check.hpp"
+#include "formats/import/field_sets.hpp"
 
 #include <deque>
 
@@ -16,6 +18,8 @@ struct sync_store {
   std::function<result<query_result>(const range_query&)> scan;
   /// Fails unless the transaction was applied.
   std::function<result<command_result>(transaction)> apply;
+  /// Returns those that the caller may see.
+  std::function<result<collection_table>()> collections;
 };
 
 struct sync_counts {
@@ -40,13 +44,15 @@ public:
 
   /// Before the file is opened. No key that is written from now on is deleted.
   result<void> begin();
+  /// This is for options::each_stored.
+  result<void> each_stored(const record_visitor& visit) const;
   /// For each item while the file is checked.
-  void add(const item& one);
+  void add(const item& one, const description& about);
   /// Refuses a file that no prefix should be made equal to.
   result<void> accept(const description& about, const checked_input& checked);
   /// Only for a repetition of a sync that began at this revision: later writes are not overwritten either.
   void repeat_from(revision_t first);
-  /// Compares the records with the stored ones, and refuses to delete too many.
+  /// Compares the records with the stored ones, and refuses to delete or to empty too many.
   result<void> plan(const description& about);
   /// For each item while the file is read again.
   result<bool> must_write(const item& one);
@@ -56,12 +62,15 @@ public:
   /// As planned, until delete_absent() has succeeded.
   const sync_counts& counts() const { return counts_; }
   std::uint64_t deleted_so_far() const { return deleted_; }
+  /// After plan(), this says what else the sync takes away.
+  std::vector<std::string> warnings() const;
 
 private:
   /// Hashes. If two keys have the same one, the worst result is a key that is not deleted.
   struct record {
     std::uint64_t key = 0;
     std::uint64_t content = 0; ///< of key and value
+    std::uint32_t fields = 0;  ///< This is its number in fields_.
     bool stays = false;
     bool read_again = false;
   };
@@ -70,9 +79,14 @@ private:
   /// Null if the file has none.
   record* find_key(const record& wanted);
   record* find_equal(const record& wanted);
-  result<void> each_page(bool keys_only, const std::function<result<void>(const query_result&)>& use) const;
-  void compare_with(const key_value& stored, bool expires);
-  result<void> check_deletions(const description& about, std::uint64_t stored);
+  using page_visitor = std::function<result<void>(const query_result&)>;
+  result<void> each_page(range_query range, const page_visitor& use) const;
+  /// Returns whether the value will be replaced.
+  bool compare_with(const key_value& stored, bool expires, std::string_view key_field);
+  result<void> count_lost_vectors(const std::vector<std::string>& replaced);
+  result<std::string> emptied_collection();
+  result<void> check_losses(const description& about);
+  error needs_max_deletes(const std::string& why, std::uint64_t count) const;
   result<void> send_deletions(transaction deletions);
 
   sync_store store_;
@@ -82,7 +96,17 @@ private:
   bool repeats_ = false;
   std::deque<record> records_; ///< sorted by accept()
   record last_;                ///< in the file
+  field_sets fields_;
   sync_counts counts_;
+  /// plan() finds this among the stored values.
+  struct {
+    std::uint64_t keys = 0;
+    std::uint64_t objects = 0;
+    std::uint64_t emptied = 0; ///< These objects would lose all their fields but the key.
+    std::string first_emptied;
+    std::uint64_t lost_vectors = 0; ///< So many replaced values have a client's vector.
+    std::string first_lost_vector;
+  } stored_;
   std::uint64_t deleted_ = 0;
 };
 

@@ -80,6 +80,8 @@ public:
     }
     if (!observed) return observed;
     report_damage();
+    if (stored_)
+      if (auto read = stored_->add_stored(given()); !read) return read;
     return decide_columns();
   }
 
@@ -177,6 +179,7 @@ private:
     if (!key) return key.error();
     key_ = *key;
     if (key_) describe().key_field = names_[*key_];
+    if (key_ && given().each_stored) stored_.emplace(names_);
     columns_.clear();
     labels_.clear();
     for (std::size_t i = 0; i < names_.size(); ++i) {
@@ -195,10 +198,12 @@ private:
   }
 
   void observe_cells(const csv_rows& row) {
+    const auto hash = stored_ ? stored_columns::row_of(key_cell().value_or("")) : 0;
     for (std::size_t i = 0; i < std::min(row.size(), columns_.size()); ++i) {
       const auto cell = trimmed(row[i]);
       if (cell.empty()) continue;
       columns_[i].observe(cell, {row.line()});
+      if (stored_) (*stored_)[i].add_cell(hash, row[i]);
       if (cell == layout_.names[i]) odd_.name_as_value = cell;
     }
   }
@@ -302,7 +307,7 @@ private:
     std::string ambiguities;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
       auto& one = columns_[i];
-      if (const auto decided = one.decide(mark, warnings); !decided) {
+      if (const auto decided = one.decide(mark, warnings, stored_ ? &(*stored_)[i] : nullptr); !decided) {
         given().on_question(one.open_question());
         ambiguities += (ambiguities.empty() ? "" : "\n") + decided.error().detail;
       }
@@ -326,6 +331,7 @@ private:
   table_layout layout_;
   std::optional<csv_rows> rows_;
   std::vector<column> columns_;
+  std::optional<stored_columns> stored_; ///< Only a sync has them.
   std::vector<std::string> names_;
   std::vector<std::string> labels_; ///< "name": for each column
   std::optional<std::size_t> key_;

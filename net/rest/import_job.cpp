@@ -38,6 +38,7 @@ public:
     if (call_.sync)
       if (const auto begun = sync_.emplace(store_of(writer), reading_, call_.max_deletes).begin(); !begun)
         return refused(begun.error());
+    if (sync_) reading_.each_stored = std::bind_front(&importer::prefix_sync::each_stored, &*sync_);
     const auto opened = importer::open_source(
         files::byte_source::of_bytes(std::move(call_.http.body), std::string{name_of_body}), reading_);
     if (!opened) return refused(opened.error());
@@ -93,6 +94,11 @@ private:
             },
             [this, &writer](transaction deletions) {
               return or_interruption(writer.apply(std::move(deletions)));
+            },
+            [this, &writer]() -> result<collection_table> {
+              const auto listed = or_interruption(writer.collections({}));
+              if (!listed) return listed.error();
+              return collection_table::of_listing(*listed);
             }};
   }
 
@@ -141,8 +147,8 @@ private:
   result<importer::checked_input> check(importer::source& from) {
     const auto unseen = [](std::uint64_t, std::uint64_t) {};
     if (auto analysed = from.analyse(unseen); !analysed) return analysed.error();
-    const auto each = [this](const importer::item& item) {
-      if (sync_) sync_->add(item);
+    const auto each = [this, &from](const importer::item& item) {
+      if (sync_) sync_->add(item, from.about());
       return check_permission(item);
     };
     auto checked =
@@ -215,6 +221,8 @@ private:
 
   http_response summary(const importer::source& from, const importer::checked_input& checked,
                         const import_writer& writer) {
+    const auto losses = sync_ ? sync_->warnings() : replacement_warnings(from.about(), writer.replaced());
+    warnings_.insert(warnings_.begin(), losses.begin(), losses.end());
     for (auto& warning : warnings_)
       warning = as_parameters(warning).text;
     if (const auto count = warnings_.size(); count > import_warnings_max) {

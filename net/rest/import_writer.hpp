@@ -36,6 +36,7 @@ public:
                         std::optional<std::uint64_t> deleted_by_sync = {}) const;
 
   std::uint64_t written() const { return bulk_.written(); }
+  std::uint64_t replaced() const { return bulk_.replaced(); }
   /// Of the last bulk; 0 if there was none.
   revision_t revision() const { return revision_; }
   std::string headers() const;

@@ -49,18 +49,20 @@ protected:
 
   /// Returns the counts, or the refusal.
   std::string sync(const std::string& file, std::optional<std::uint64_t> max_deletes = {}) {
-    const options given{.prefix = "p/", .extension = ".csv"};
-    prefix_sync run{
-        {[this](const auto& range) { return scan(range); }, [this](const auto& what) { return apply(what); }},
-        given,
-        max_deletes};
+    options given{.prefix = "p/", .types = types_, .extension = file.starts_with('{') ? ".jsonl" : ".csv"};
+    prefix_sync run{{[this](const auto& range) { return scan(range); },
+                     [this](const auto& what) { return apply(what); }, [] { return collection_table{}; }},
+                    given,
+                    max_deletes};
     EXPECT_TRUE(run.begin());
+    given.each_stored = std::bind_front(&prefix_sync::each_stored, &run);
     before_reading_();
     const auto read = read_text(file, given);
+    warnings_ = read.warnings;
     if (!read.refusal.empty()) return read.refusal;
     // The files are so short that these are all items.
     for (const auto& one : read.checked.first_items)
-      run.add(one);
+      run.add(one, read.about);
     auto done = run.accept(read.about, read.checked);
     if (done) done = run.plan(read.about);
     if (!done) return done.error().detail;
@@ -74,6 +76,20 @@ protected:
     return done ? sync_text(run.counts(), false) : done.error().detail;
   }
 
+  /// Syncs a table with these cells in its column v, and with the ids 1, 2 and so on.
+  std::string sync_cells(const std::vector<std::string>& cells) {
+    std::string file = "id,v\n";
+    for (std::size_t i = 0; i < cells.size(); ++i)
+      file += std::to_string(i + 1) + ",\"" + cells[i] + "\"\n";
+    return sync(file);
+  }
+  void begin_with(const std::vector<std::string>& cells) {
+    keys_.clear();
+    ASSERT_THAT(sync_cells(cells), HasSubstr(" new, 0 changed"));
+  }
+
+  std::vector<type_option> types_;
+  std::string warnings_;
   const std::string first_three_ = "id,v\n1,aa\n2,bb\n3,cc\n";
   std::map<std::string, key_value> keys_;
   std::uint64_t revision_ = 0;
@@ -113,6 +129,70 @@ TEST_F(import_sync, a_doubtful_file_changes_nothing_whatever_the_limit) {
 TEST_F(import_sync, a_last_line_without_a_break_is_known_or_confirmed) {
   EXPECT_THAT(sync("id,v\n1,aa\n2,bb\n3,cc"), HasSubstr("1 deleted"));
   EXPECT_THAT(sync("id,v\n1,aa\n2,b", 1), HasSubstr("1 deleted"));
+}
+
+TEST_F(import_sync, an_unchanged_row_keeps_its_record_whatever_another_row_becomes) {
+  // Each case has two unchanged cells, a third one before and after, and the JSON that this gives.
+  for (const auto& [a, b, before, after, json] : std::vector<std::array<std::string, 5>>{
+           {"10115", "80331", "01067", "20095", R"("20095")"},
+           {"10115", "80331", "20095", "01067", R"("01067")"},
+           {"yes", "no", "no", "preorder", R"("preorder")"},
+           {"yes", "no", "preorder", "no", R"("no")"},
+           {"yes", "no", "no", "1", R"("1")"},
+           {"no", "no", "yes", "no", "false"},
+           {"1", "soon", "2", "later", R"("later")"},
+           {"03/04/2024", "05/06/2024", "04/13/2024", "01/02/2024", R"("2024-01-02")"},
+           {"03.04.2024", "05.06.2024", "04.13.2024", "01.02.2024", R"("2024-01-02")"},
+           {"1.250", "2.500", "1.000,5", "3.000", "3000"},
+           {"2024-01-01 10:00:00", "n/a", "2024-01-02", "2024-01-02 10:00:00.5",
+            R"("2024-01-02T10:00:00.5Z")"}}) {
+    SCOPED_TRACE(after);
+    begin_with({a, b, before});
+    EXPECT_THAT(sync_cells({a, b, before}), HasSubstr("3 unchanged"));
+    EXPECT_THAT(sync_cells({a, b, after}), HasSubstr("1 changed, 2 unchanged"));
+    EXPECT_EQ(keys_.at("p/3").value.view(), R"({"id":3,"v":)" + json + "}");
+    EXPECT_THAT(sync_cells({a, b, after}), HasSubstr("3 unchanged"));
+  }
+}
+
+TEST_F(import_sync, a_column_keeps_its_type_also_if_every_row_changes) {
+  begin_with({"yes", "no", "no"});
+  sync_cells({"no", "yes", "preorder"});
+  EXPECT_EQ(keys_.at("p/1").value.view(), R"({"id":1,"v":false})");
+  EXPECT_THAT(warnings_, HasSubstr(R"("preorder" in line 4; such cells stay text)"));
+}
+
+TEST_F(import_sync, a_list_keeps_its_separator) {
+  types_ = {{"v", column_type::list}};
+  begin_with({"a,b", "c"});
+  EXPECT_THAT(sync_cells({"a,b", "c;d"}), HasSubstr("1 changed, 1 unchanged"));
+}
+
+TEST_F(import_sync, a_file_that_contradicts_the_stored_reading_needs_an_option) {
+  for (const auto& [same, before, after, option] :
+       std::vector<std::array<std::string, 4>>{{"04/03/2024", "13/03/2024", "03/13/2024", "v=date-mdy"},
+                                               {"1.250", "2.5", "2,5", "v=decimal-comma"},
+                                               {"1.250", "1.000,5", "2.5", "v=number"}}) {
+    types_.clear();
+    begin_with({same, before});
+    EXPECT_THAT(sync_cells({same, after}), HasSubstr("add --type " + option));
+    types_ = {parse_type_option(option).value()};
+    EXPECT_THAT(sync_cells({same, after}), testing::ContainsRegex("[12] changed"));
+  }
+  keys_.clear();
+  types_ = {{"v", column_type::date}};
+  const std::string first = "{\"id\":1,\"v\":\"04/03/2024\"}\n";
+  sync(first + R"({"id":2,"v":"13/03/2024"})");
+  EXPECT_THAT(sync(first + R"({"id":2,"v":"03/13/2024"})"), HasSubstr("contradicts"));
+}
+
+TEST_F(import_sync, another_table_with_the_same_keys_needs_a_limit_that_covers_them) {
+  const std::string customers = "id,name\n1,a\n2,b\n3,c\n4,d\n";
+  EXPECT_THAT(sync(customers, 3), HasSubstr("4 of 4 stored objects"));
+  EXPECT_THAT(sync("id,v\n1,\n2,\n3,\n4,dd\n"), HasSubstr("--max-deletes 3"));
+  EXPECT_THAT(sync("id,name\n1,a\n2,b\n"), HasSubstr("--max-deletes 4"));
+  EXPECT_THAT(sync(customers, 100), HasSubstr("4 changed, 0 unchanged, 0 deleted"));
+  EXPECT_THAT(sync("id,name\n1,a\n2,b\n3,\n4,\n"), HasSubstr("2 changed"));
 }
 
 TEST_F(import_sync, deletes_half_unless_told_otherwise) {

@@ -115,3 +115,38 @@ def test_a_suggested_point_is_found_by_place(cluster, node, load):
     for field in ("at", "door"):
         search = f"/v1/search?collection=c&near={field}:52.5,13.4,5km"
         wait_until(lambda: node.request("GET", search).json().get("total") == 1, 20, "the index has the points")
+
+
+def test_a_sync_reads_a_column_as_it_is_stored(node, load):
+    load(b"id,zip\n1,10115\n2,01067\n", prefix="p/", sync=True)
+    assert load(b"id,zip\n1,10115\n", prefix="p/", sync=True)["written"] == 0
+
+
+def test_a_sync_empties_another_collection_only_with_the_exact_limit(cluster, load):
+    token = new_user(cluster, read=["shop"], write=["shop"])["token"]
+    load(table(range(9)), prefix="shop")
+    load(table(range(2)), collection="shop-orders")
+    for limit in ({}, {"max_deletes": 100}):
+        with pytest.raises(Refused, match="empty the collection shop-orders.*max.deletes.2"):
+            load(table(range(9)), token, prefix="shop", sync=True, **limit)
+    load(table(range(9)), token, prefix="shop", sync=True, max_deletes=2)
+    assert manage(cluster, "GET /v1/kv?prefix=shop-")["items"] == []
+
+
+def test_row_numbers_that_replace_keys_are_counted_for_a_user_who_may_read_them(cluster, load):
+    assert load(b"day,sum\nmon,1\ntue,2\n", prefix="p/")["warnings"] == []
+    february = b"day,sum\nwed,3\nthu,4\nfri,5\n"
+    second = load(february, prefix="p/")
+    assert second["written"] == 3 and "replaced 2 existing keys" in second["warnings"][0]
+    assert load(february, new_user(cluster, write=["p/"])["token"], prefix="p/")["warnings"] == []
+
+
+def test_a_sync_and_its_dry_run_count_the_client_vectors_that_it_drops(cluster, load):
+    manage(cluster, "PUT /v1/collections/own", {"client_vectors": {"dimension": 2}})
+    load(table(range(3)), collection="own")
+    manage(cluster, "POST /v1/bulk", {"items": [{"key": "own/1", "value": {"id": 1, "v": "y"}, "vector": [1, 0]},
+                                                {"key": "own/2", "value": {"id": 2, "v": "y"}}]})
+    token = new_user(cluster, read=["own/"], write=["own/"])["token"]
+    for more in ({"dry_run": True}, {}):
+        (warning,) = load(table(range(3)), token, collection="own", sync=True, **more)["warnings"]
+        assert "vectors that a client gave to 1 changed value" in warning and "own/1" in warning

@@ -31,6 +31,11 @@ class Collection:
     def embeds(self):
         return self.index and self.embed
 
+    @property
+    def protects(self):
+        """Says whether it keeps texts from an index or from the cluster's model."""
+        return not self.embeds or self.model is not None
+
 
 def as_bytes(value):
     if isinstance(value, bytes):

@@ -23,11 +23,12 @@ def collection(run, name, prefix=None, language=None, index=True, embed=True, mo
         f"prefix={prefix}": prefix, f"language={language}": language, "no-index": not index, "no-embed": not embed,
         "default-model": model == "default", "model=far": model == "far", "drop-vectors": drop,
         f"client-vectors={model}": isinstance(model, int)}.items() if given]
-    exposed = run.model.exposed_in(after) if not prefix and old.prefix != new.prefix else []
+    slips = not prefix and old.prefix != new.prefix
+    exposed = run.model.exposed_in(after) if slips else []
     if len({each.prefix for each in after.collections.values()}) < len(after.collections):
         refused = True
     else:
-        refused = None if exposed else not drop and _loses_vectors(run.model, after)
+        refused = None if slips and old.protects else not drop and _loses_vectors(run.model, after)
     if run.nodes.troupe("collection", "put", name, *options, refused=refused).returncode == 0:
         expect("keys that an omitted prefix exposes", exposed, [])
         run.model = after
@@ -77,9 +78,12 @@ def backup(run):
 
 
 def _may_conflict(model, saved):
-    """Says whether a collection of the backup overlaps another one, or would take keys from their client vectors."""
+    """Says whether a collection of the backup overlaps another one, or would take keys from a protection or vectors."""
     for name, each in saved.collections.items():
         after = model.with_collections({**model.collections, name: each})
+        same = model.collections.get(name, each)
+        if same.prefix != each.prefix and (same.protects or each.protects):
+            return True
         if _loses_vectors(model, after) is not False or any(
                 other != name and present.prefix == each.prefix for other, present in model.collections.items()):
             return True

@@ -1,0 +1,52 @@
+"""A few seeds of tests/crossing, and controls which show that its checks can fail."""
+
+import pytest
+from crossing_lib.main import STEPS
+from crossing_lib.nodes import Difference, Nodes
+from crossing_lib.reads import READS
+from crossing_lib.run import Run, play
+from crossing_lib.sequences import draw, shrink
+from support.deadline import wait_until
+
+
+@pytest.fixture
+def run(tmp_path):
+    with Nodes() as nodes:
+        nodes.start(tmp_path, "http", 1)
+        yield Run(nodes, "http", "n>4")
+
+
+@pytest.mark.parametrize("seed", [3, 11, 19])
+def test_the_cluster_agrees_with_the_model(seed, tmp_path):
+    failure = play(draw(seed, STEPS), tmp_path)
+    assert not failure, f"{failure.message}\n`tests/crossing --seed {seed}` shrinks this failure."
+
+
+def test_every_way_of_reading_notices_changes_that_the_model_lacks(run):
+    run.step("put", key="a/1", content=["json", "run m1", 7])
+    run.read_everything()
+    run.ask("DELETE /v1/kv/a/1")
+    run.ask("PUT /v1/collections/a", {})
+    for way in READS:
+        for restricted in (False, True):
+            with pytest.raises(Difference):
+                run.read(way, restricted)
+    with pytest.raises(Difference, match="watch"):
+        run.step("incr", key="a/n", by=1)
+    with pytest.raises(Difference, match="dump"):
+        run.step("dump")
+
+
+def test_a_protected_text_at_the_endpoint_is_noticed(run):
+    run.step("collection", name="a", embed=False)
+    run.step("put", key="a/1", content=["json", "run m1", 7])
+    run.ask("DELETE /v1/collections/a")
+    wait_until(run.received, 60, "the endpoint has the text")
+    with pytest.raises(Difference, match="must not see"):
+        run.audit()
+
+
+def test_shrinking_leaves_the_start_and_the_steps_that_matter():
+    steps = [{**step, "number": number} for number, step in enumerate(draw(1, STEPS))]
+    needed = [steps[7], steps[8], steps[41]]
+    assert shrink(steps, lambda rest: all(step in rest for step in needed)) == [steps[0], *needed]

@@ -9,6 +9,9 @@ namespace troupe::client {
 
 namespace {
 
+constexpr std::string_view safe_way_to_restore =
+    "To keep the cluster's collections, delete the keys that you want back, and restore with --missing-only";
+
 bool prefixes_overlap(std::string_view a, std::string_view b) {
   return a.starts_with(b) || b.starts_with(a);
 }
@@ -64,13 +67,18 @@ public:
     if (other != rows.end())
       return failure{failure_kind::conflict,
                      "the collection " + one.name + " of the backup overlaps " + (*other)->name +
-                         " of the cluster; nothing was changed. Remove that one first"};
+                         " of the cluster; nothing was changed. " +
+                         (protects_keys(**other)
+                              ? "Removing that one first would have its keys indexed and embedded. " +
+                                    std::string{safe_way_to_restore}
+                              : "Remove that one first")};
     if (same != nullptr && is_exposed_by_move(same->settings, one.settings.prefix))
-      return failure{failure_kind::conflict, "the backup would move the collection " + one.name + " from " +
-                                                 quoted_key(same->settings.prefix) + " to " +
-                                                 quoted_key(one.settings.prefix) +
-                                                 ", and its keys would be indexed and embedded like all "
-                                                 "others; nothing was changed. Move or remove it first"};
+      return failure{
+          failure_kind::conflict,
+          "the backup would move the collection " + one.name + " from " + quoted_key(same->settings.prefix) +
+              " to " + quoted_key(one.settings.prefix) +
+              ", and its keys would be indexed and embedded like all others; nothing was changed. " +
+              std::string{safe_way_to_restore}};
     return true;
   }
 
@@ -83,7 +91,7 @@ public:
       report(o_, "warning",
              "the collection " + one.name + " keeps " +
                  differing_settings(settings, one.settings, "the backup has") +
-                 ", so that no further text is indexed or embedded; troupe collection put changes that");
+                 ", which protects its values; troupe collection put changes that");
     if (same != nullptr && settings == same->settings) return false;
     auto sent = settings;
     if (!sent.model && same != nullptr && same->settings.model) sent.model.emplace();

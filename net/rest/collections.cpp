@@ -58,7 +58,9 @@ parsed<http_call> put_collection(route_request& request) {
   if (!body) return std::move(body).response();
   auto change = read_collection(*body, *name);
   if (!change) return problem(problems::bad_body, change.error().detail);
-  change->omits_prefix = std::ranges::count(body->names, "prefix") == 0;
+  const auto prefix =
+      static_cast<std::size_t>(std::ranges::find(body->names, "prefix") - body->names.begin());
+  change->omits_prefix = prefix == body->names.size() || body->children[prefix].tag == json_node::kind::null;
   return change_call(request, *std::move(change));
 }
 

@@ -169,7 +169,8 @@ def test_pages_are_searched_and_embedded_without_markup(make_cluster, endpoint, 
     with DatabaseClient(nodes=[one.leader().address]) as db:
         db.put_collection("pages", html_text=False)
         assert not built(db, "pages").html_text and found(db, "hero")
-        cli.ok("restore", str(tmp_path / "backup"), "--replace")
+        code, _, said = cli("restore", str(tmp_path / "backup"), "--replace")
+        assert code == 0 and "now has html_text=true" in said
         assert built(db, "pages").html_text and found(db, "hero") == found(db, "color") == []
         for query, mode in (("warranty", "text"), ("guarantee", "semantic")):
             (hit,) = db.search(query, mode=mode, wait_vectors=mode != "text").hits

@@ -71,6 +71,7 @@ def test_an_omitted_prefix_moves_only_a_collection_that_protects_nothing(cluster
     assert '"private/"' in cli.refused("collection", "put", "notes", "--no-embed", code=INVALID)
     for role, status in (({"cluster": ["collections"]}, 400), ({"write": ["other/"]}, 403)):
         ask(cluster.nodes[0], new_user(cluster, **role)["token"], "PUT /v1/collections/notes", {"embed": False}, status)
+    manage(cluster, "PUT /v1/collections/notes", {"prefix": None, "embed": False}, 400)
     cli.ok("del", "private/1")
     cli.ok("collection", "put", "notes", "--prefix", "public/")
     cli.ok("collection", "put", "notes", "--no-embed")

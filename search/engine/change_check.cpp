@@ -40,6 +40,13 @@ std::string match_of_words(const query_node& n) {
          filter_text(n.field, {"VALUE"});
 }
 
+/// The parser makes `has:name -has:name` of it.
+bool is_empty_list(const query_node& n) {
+  const auto& two = n.children;
+  return two.size() == 2 && two[0].tag == query_node::type::has_field && two[1].tag == two[0].tag &&
+         two[1].field == two[0].field && two[1].negated != two[0].negated;
+}
+
 bool joins_conditions(std::string_view word) {
   return is_connective(word) || word == "&" || word == "|";
 }
@@ -79,6 +86,7 @@ void change_check::add(const engine_indexes& index, const key_ranges* readable, 
   filter_.tree = std::move(plan->filter.tree);
   filter_.words = std::move(plan->filter.words);
   const search_context range{index, request_, &keys, space_};
+  fields_.push_back(range.known());
   values_.add(range.inverted(), range.view()->visible());
 }
 
@@ -91,6 +99,12 @@ void change_check::warn(const std::string& text) {
   if (out_.code == search_outcome::ok && out_.warnings.size() < change_warnings_max &&
       std::ranges::count(out_.warnings, whole) == 0)
     out_.warnings.push_back(std::move(whole));
+}
+
+void change_check::doubt(const std::string& text, const query_node& at) {
+  if (request_.strict && doubt_.code == search_outcome::ok)
+    doubt_ = bad_search("filter", text, at.begin, at.end);
+  warn(text);
 }
 
 /// An empty variable leaves `run!= AND shop=1` or `run!= shop=1`, where the next word is taken for the value.
@@ -139,9 +153,17 @@ void change_check::check_leaves(const query_node& n, bool negated) {
     check_string(n, negated != (n.op == query_node::comparison::not_equal));
   const auto has = values_.types_of(n.field);
   if (matches_words(n) && (n.field.empty() || has.string || has.text)) warn(match_of_words(n));
-  if (negated && !n.field.empty() && !n.implied && n.tag != query_node::type::has_field &&
-      has == field_types{})
-    warn("none of these values has the field " + quoted_key(n.field) + ", so it excludes nothing");
+  if (!negated) return;
+  const auto has_field = [&](const known_fields& known) { return known.contains_path(n.field); };
+  if (!n.field.empty() && !n.continues_list && has == field_types{} &&
+      std::ranges::none_of(fields_, has_field))
+    doubt("none of these values has the field " + quoted_key(n.field) + ", so it excludes nothing", n);
+  if (n.implied && (n.text == "undefined" || n.text == "None"))
+    doubt(n.text +
+              " is read as null, but may be left by a variable without a value; write null if that is meant",
+          n);
+  if (is_empty_list(n))
+    doubt("the list for " + quoted_key(n.children.front().field) + " is empty, so it excludes nothing", n);
 }
 
 search_result change_check::verdict() {
@@ -149,8 +171,10 @@ search_result change_check::verdict() {
   check_leaves(*filter_.tree, false);
   for (const auto& one : misspelt_comparisons(*filter_.tree, values_, scrutiny::of_change)) {
     using enum misspelt_comparison::cause;
-    if (one.why == quotes || (one.widens && (one.why == type || request_.strict)))
+    if (one.why == quotes || (one.widens && one.why == type))
       refuse(one.text, *one.node);
+    else if (one.widens)
+      doubt(one.text, *one.node);
     else
       warn(one.text);
   }
@@ -162,7 +186,7 @@ search_result change_check::verdict() {
         values_.has_field(name))
       return bad_search("filter", "the field " + quoted_key(name) + " lacks a value; write " +
                                       filter_text(name, {"VALUE"}));
-  return out_;
+  return doubt_.code == search_outcome::ok ? out_ : doubt_;
 }
 
 } // namespace troupe::search

@@ -31,13 +31,17 @@ private:
   bool lacks_value(const query_node& n, bool excludes);
   void refuse(std::string why, const query_node& at);
   void warn(const std::string& text);
+  /// Notes an exclusion that excludes nothing, and yet may be meant. Only a strict change is refused for it.
+  void doubt(const std::string& text, const query_node& at);
 
   const search_request& request_;
   workspace& space_;
   merged_counts mistakes_;
   field_values values_;
+  std::vector<known_fields> fields_; ///< These are those of the range, in each engine.
   planned_filter filter_; ///< It is that of any engine, since they differ only in their words.
   search_result out_;
+  search_result doubt_; ///< This refusal comes last, because the others have better advice.
 };
 
 } // namespace troupe::search

@@ -93,7 +93,11 @@ private:
   std::size_t strings_max() const { return depth_ == scrutiny::of_change ? SIZE_MAX : 4'096; }
 
   void add(cause why, bool widens, const query_node& n, const std::string& text) {
-    found_.push_back({why, widens, std::string{unmatched_comparison} + text, &n});
+    // As a whole filter, the advice would select just what was to be excluded.
+    const bool is_negated = widens && n.op != sign::not_equal && text.find("; write ") != std::string::npos;
+    found_.push_back({why, widens,
+                      std::string{unmatched_comparison} + text + (is_negated ? " within the negation" : ""),
+                      &n});
   }
 
   bool has_type_of(const query_node& n) {

@@ -231,6 +231,19 @@ TEST_F(matches, of_words_get_a_warning_and_are_refused_if_strict) {
   EXPECT_EQ(progress.skipped, 1U);
 }
 
+TEST_F(matches, of_an_exclusion_that_excludes_nothing_get_a_warning_and_are_refused_if_strict) {
+  put("p/1", R"({"run":1,"by":{"name":"a"}})");
+  put("q/1", R"({"keep":true})");
+  for (const bool strict : {false, true}) {
+    how = {.filter = {}, .dry_run = true, .strict = strict};
+    for (const auto* filter : {"run!=undefined", "run NOT IN []", "-keep=true", "-has:keep"}) {
+      EXPECT_NE(erase_where(filter).empty(), strict) << filter;
+      EXPECT_EQ(warnings.empty(), strict) << filter;
+    }
+    EXPECT_EQ(erase_where("by!=null OR -has:by"), "");
+  }
+}
+
 TEST_F(matches, need_every_value_of_the_range_to_be_wholly_indexed) {
   std::string wide = "{";
   std::string many = R"({"keep":[)";

@@ -259,8 +259,8 @@ result<void> column::check_agreement(column_type stored) {
                                                                  : cell_kind::dmy_date);
   if (against.count == 0) return {};
   question_ = {"column " + in_quotes(name_) + ": " + example(against) +
-                   " contradicts the stored records, which were read as " + std::string{to_string(stored)} +
-                   ", so unchanged cells would get other values",
+                   " contradicts the stored records, which seem to have been read as " +
+                   std::string{to_string(stored)} + ", so unchanged cells would get other values",
                {{"--type", name_ + "=" + std::string{to_string(other)}, wording_of(other).first}}};
   return refusal(question_.text + ". Nothing was changed; correct the cell, or add " +
                  type_flag(name_, other));
@@ -284,7 +284,13 @@ result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings,
   } else {
     if (kept->type != type() && stored->proves(*kept))
       if (auto agrees = check_agreement(kept->type); !agrees) return agrees;
-    if (decided && (kept->type != type() || kept->separator != reading_.separator))
+    // A cell that was corrected from 04/03 to 03/04 looks like an unchanged one that was read the other way.
+    if (kept->type != type() && stored->witnesses_of(*kept) == 1)
+      warnings.push_back(title + " is read as " + std::string{to_string(kept->type)} +
+                         ", because that keeps the stored value of one cell; if that cell was corrected "
+                         "instead, repeat the sync with " +
+                         type_flag(name_, other_reading_of(kept->type)));
+    else if (decided && (kept->type != type() || kept->separator != reading_.separator))
       warnings.push_back(title + " is read as " + std::string{to_string(kept->type)} +
                          ", like its stored records" +
                          (kept->type != type() ? "; " + type_flag(name_, type()) + " changes them" : ""));

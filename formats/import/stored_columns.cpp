@@ -72,6 +72,11 @@ void stored_column::add_stored(std::uint64_t row, std::string_view json) {
   if (json.empty()) return;
   const auto type = type_of_stored(json);
   ++stored_types_[type];
+  if (type == column_type::text && !has_convertible_text_) {
+    const auto text = trimmed(json.substr(1, json.size() - 2));
+    const auto kind = text.empty() ? cell_kind::missing : kind_of(text);
+    has_convertible_text_ = kind != cell_kind::text && kind != cell_kind::missing;
+  }
   if (type != column_type::date || fraction_digits_ == 0U) return;
   if (const auto date = read_date(json.substr(1, json.size() - 2)); date && date->has_time)
     fraction_digits_ = std::min(fraction_digits_.value_or(SIZE_MAX), date->fraction.size());
@@ -97,9 +102,22 @@ std::size_t stored_column::fitting(const cell_reading& reading) const {
   return count;
 }
 
-bool stored_column::proves(const cell_reading& reading) const {
+std::size_t stored_column::witnesses_of(const cell_reading& reading) const {
   const auto rival = rival_of(reading);
-  return reproduced_by(reading, &rival) > reproduced_by(rival, &reading);
+  if (rival == reading) return 0;
+  const auto count = reproduced_by(reading, &rival);
+  return count - std::min(count, reproduced_by(rival, &reading));
+}
+
+bool stored_column::has_two_readings(const cell_reading& reading) const {
+  for (const auto& alike : samples_)
+    for (const auto& [row, one] : alike) {
+      std::string first;
+      std::string second;
+      if (reading.append(first, one.cell) && rival_of(reading).append(second, one.cell) && first != second)
+        return true;
+    }
+  return false;
 }
 
 /// Of readings that reproduce equally many values, the earlier one is taken.
@@ -120,15 +138,16 @@ std::vector<cell_reading> stored_column::candidates(const cell_reading& own, boo
         one.type = own.type;
       else if (fitting(rival_of(one)) > fitting(one))
         one = rival_of(one);
-      if (proves(rival_of(one))) one = rival_of(one);
       for (const char separator : type == list ? list_separators : std::string_view{&own.separator, 1})
         all.push_back({one.type, forced, one.fraction_digits, separator});
+      if (rival_of(one) != one) all.push_back(rival_of(all.back()));
     }
   std::erase_if(all, [this](const cell_reading& one) { return proves(rival_of(one)); });
   // If no row has stayed the same, the usual type of the stored values decides.
   const auto usual =
       std::ranges::max_element(stored_types_, {}, [](const auto& one) { return one.second; })->first;
-  if (usual != list && usual != point && (usual != text || stored_as(own.type) != date))
+  if (usual != list && usual != point &&
+      (usual != text || (has_convertible_text_ && stored_as(own.type) != date)))
     std::stable_partition(all.begin(), all.end(),
                           [&](const auto& one) { return stored_as(one.type) == usual; });
   return all;
@@ -145,8 +164,7 @@ std::optional<cell_reading> stored_column::reading_instead_of(const cell_reading
     most = count;
   }
   if (!best || (decided && best == own)) return std::nullopt;
-  const bool has_rival = other_reading_of(best->type) != best->type;
-  if (!decided && (has_rival ? !proves(*best) : most == 0)) return std::nullopt;
+  if (!decided && (most == 0 || (has_two_readings(*best) && !proves(*best)))) return std::nullopt;
   return best;
 }
 

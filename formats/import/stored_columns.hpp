@@ -28,8 +28,10 @@ public:
   /// Returns the reading of the stored records if it is another one than the file's `own`. If the file is
   /// ambiguous, `own` is not `decided`, and the stored records have to settle the question.
   std::optional<cell_reading> reading_instead_of(const cell_reading& own, bool decided) const;
-  /// Whether cells such as 03/04/2024 or 1.250 were stored by this reading, and not by the other one.
-  bool proves(const cell_reading& reading) const;
+  /// Counts how many more cells such as 03/04/2024 or 1.250 were stored by this reading than by the other
+  /// one.
+  std::size_t witnesses_of(const cell_reading& reading) const;
+  bool proves(const cell_reading& reading) const { return witnesses_of(reading) > 0; }
 
 private:
   struct sample {
@@ -42,12 +44,14 @@ private:
   /// that both can read.
   std::size_t reproduced_by(const cell_reading& reading, const cell_reading* rival = nullptr) const;
   std::size_t fitting(const cell_reading& reading) const;
+  bool has_two_readings(const cell_reading& reading) const;
 
   std::size_t cells_max_;
   /// These are the rows with the least hashes, so they are spread over the file.
   std::array<std::map<std::uint64_t, sample>, cell_kind_count> samples_;
   std::map<column_type, std::uint64_t> stored_types_; ///< It counts the values of all records.
   std::optional<std::size_t> fraction_digits_;        ///< No stored time has fewer.
+  bool has_convertible_text_ = false; ///< A stored string such as "12" or "yes" is no mere placeholder.
 };
 
 /// The same for all columns of a file.

@@ -143,6 +143,10 @@ TEST_F(import_sync, an_unchanged_row_keeps_its_record_whatever_another_row_becom
            {"1", "soon", "2", "later", R"("later")"},
            {"03/04/2024", "05/06/2024", "04/13/2024", "01/02/2024", R"("2024-01-02")"},
            {"03.04.2024", "05.06.2024", "04.13.2024", "01.02.2024", R"("2024-01-02")"},
+           {"9,99", "5", "8", "2.5", R"("2.5")"},
+           {"03/19/2024", "", "03/20/2024", "20/03/2024", R"("20/03/2024")"},
+           {"19/03/2024", "1,250", "19/03/2024", "1,250", R"("1,250")"},
+           {"", "", "tbd", "3", "3"},
            {"1.250", "2.500", "1.000,5", "3.000", "3000"},
            {"2024-01-01 10:00:00", "n/a", "2024-01-02", "2024-01-02 10:00:00.5",
             R"("2024-01-02T10:00:00.5Z")"}}) {
@@ -160,6 +164,12 @@ TEST_F(import_sync, a_column_keeps_its_type_also_if_every_row_changes) {
   sync_cells({"no", "yes", "preorder"});
   EXPECT_EQ(keys_.at("p/1").value.view(), R"({"id":1,"v":false})");
   EXPECT_THAT(warnings_, HasSubstr(R"("preorder" in line 4; such cells stay text)"));
+}
+
+TEST_F(import_sync, a_reading_that_rests_on_one_cell_gets_a_warning) {
+  begin_with({"04/03/2024", "19/03/2024"});
+  sync_cells({"03/04/2024", "01/02/2024"});
+  EXPECT_THAT(warnings_, HasSubstr("corrected instead, repeat the sync with --type v=date-dmy"));
 }
 
 TEST_F(import_sync, a_list_keeps_its_separator) {

@@ -96,9 +96,10 @@ def restore(run, prefix="", mode=None):
         return
     before = run.model
     occupied = not mode and bool(before.under(prefix))
+    differs = not mode and any(before.collections.get(name, one) != one for name, one in run.backup.collections.items())
     done = run.nodes.troupe("restore", run.nodes.folder / "backup.snap", *[f"--prefix={prefix}"] * bool(prefix),
                             *[mode] * bool(mode),
-                            refused=occupied or (None if _may_conflict(before, run.backup) else False))
+                            refused=occupied or (None if differs or _may_conflict(before, run.backup) else False))
     if occupied:
         return
     run.model = before.with_collections(collections_of(run.ask("GET /v1/collections")))

@@ -130,7 +130,7 @@ TEST_F(http_api_test, renders_puts_and_deletes) {
 }
 
 TEST_F(http_api_test, stamps_requests_with_an_idempotency_key) {
-  auto request = put("/v1/kv/k", "v");
+  auto request = put("/v1/kv/k", "{}");
   request.idempotency_key = std::string(255, 'x');
   const auto call = accepted(request);
   const auto stamp = written(call).idempotency.value();

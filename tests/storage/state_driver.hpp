@@ -60,7 +60,12 @@ struct driver {
   entry next(entry_kind kind, blob payload) const {
     return {term, m.applied() + 1, kind, time_ms, {}, std::move(payload)};
   }
-  command_result apply(const command& c) { return m.apply(next(entry_kind::command, encode_command(c))); }
+  /// Returns the replicated part of the result, which has no warnings.
+  command_result apply(const command& c) {
+    auto r = m.apply(next(entry_kind::command, encode_command(c)));
+    r.warnings.clear();
+    return r;
+  }
   std::optional<std::string> get(const std::string& key, std::optional<revision_t> at = {}) const {
     auto r = m.run(get_query{key, at});
     if (r.code != query_outcome::ok || r.items.empty()) return std::nullopt;

@@ -18,14 +18,15 @@ struct embedder_options {
   bool cluster_is_new = false; ///< it forms in this run; the first writes may come before its model
   search::index_scope scope;   ///< values outside it are skipped
   std::size_t batch_values = 16;
-  std::size_t batch_bytes = 256 * 1024; ///< of values in one batch; a single larger value is a batch
+  std::size_t batch_bytes = std::size_t{256}
+                            << 10; ///< of values in one batch; a single larger value is a batch
   /// Into so many requests a batch may be divided; it then has that many times the values and bytes.
   std::size_t threads = 1;
   /// A value that was tried alone and refused this many times is marked as failed.
   unsigned tries_max = 5;
   std::int64_t pause_ms = 1'000;       ///< after an outage, a refusal, or a batch that was not applied
   std::size_t sync_writes_max = 1'024; ///< writes that are being embedded before they are proposed
-  std::size_t sync_bytes_max = 32 * 1024 * 1024; ///< commands and texts of all these writes
+  std::size_t sync_bytes_max = std::size_t{32} << 20; ///< commands and texts of all these writes
   std::size_t sync_texts_max = 256;              ///< of one such write
   std::size_t command_bytes_max = limits::command_bytes_max;
   /// The node's steady clock in milliseconds; null: the time is that of the last tick.

@@ -120,5 +120,6 @@ def test_a_strict_change_takes_a_long_list_and_no_words(db):
 
 def test_mcp_answers_a_misspelt_comparison_with_a_warning(cluster, db):
     search = {"name": "search", "arguments": {"collection": "p", "filter": 'odd="true"'}}
-    result = manage(cluster, "POST /mcp", {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": search})["result"]
+    call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": search}
+    result = manage(cluster, "POST /mcp", call)["result"]
     assert not result.get("isError") and "write odd=true" in result["content"][0]["text"]

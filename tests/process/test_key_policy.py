@@ -105,7 +105,8 @@ def test_a_watch_matches_the_words_that_a_search_does(cluster, cli):
 
 def test_a_query_goes_to_the_model_of_the_only_collection_while_that_is_empty(cluster, cli, endpoints):
     manage(cluster, "PUT /v1/collections/mine", {"model": "far"})
-    ask(cluster.nodes[0], new_user(cluster, read=["mine/"])["token"], "GET /v1/search?mode=semantic&q=cabbage", status=200)
+    token = new_user(cluster, read=["mine/"])["token"]
+    ask(cluster.nodes[0], token, "GET /v1/search?mode=semantic&q=cabbage", status=200)
     assert ["cabbage" in endpoint.embedded() for endpoint in endpoints] == [False, True]
 
 

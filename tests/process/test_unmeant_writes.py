@@ -1,4 +1,4 @@
-"""A write that would ignore a restraint is refused, and one that does something else than it seems to gets a warning."""
+"""A write that would ignore a restraint is refused, and one that was probably meant otherwise gets a warning."""
 
 import pytest
 from support.access import ask, manage, new_user, start_with_access_control

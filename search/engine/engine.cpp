@@ -48,9 +48,9 @@ const engine_indexes& engine::indexes() const {
 }
 
 extracted engine_indexes::content_of(const document& d) const {
-  if (d.value.size() > settings.scope.value_bytes_max) return {};
   auto content = extract(d, settings.searched, settings.html, settings.geo, settings.infix);
-  if (settings.use == text_use::ranking) content.texts.clear();
+  if (settings.use == text_use::ranking || d.value.size() > settings.scope.value_bytes_max)
+    content.texts.clear();
   if (content.is_partial)
     content.facts.push_back({std::string{partial_field}, field_fact::type::boolean, 1.0, {}});
   return content;

@@ -66,7 +66,7 @@ public:
 
   /// Stores the newest value of a key in place of an older one, and drops the vectors of older revisions.
   /// Shares the blob. The value of the synonyms' key replaces the synonyms. A value that is too large for the
-  /// scope is stored only if it `has_vector`, and then without its words and fields.
+  /// scope is stored only if it `has_vector`, and then without its words.
   void put(std::string_view key, blob value, media_type type, revision_t mod_revision,
            bool has_vector = false);
   void erase(std::string_view key);

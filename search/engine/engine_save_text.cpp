@@ -71,6 +71,12 @@ std::string analysis_of_sample(analyzer& words) {
   return print.digits();
 }
 
+/// This is added to the checksum of a value that is too large to have its words indexed, so that another
+/// limit has it indexed again.
+std::uint32_t size_mark(const corpus::entry& one, const index_scope& scope) {
+  return one.value.size() > scope.value_bytes_max ? 0x100 : 0;
+}
+
 } // namespace
 
 std::vector<engine::text_dependency> engine::text_dependencies() const {
@@ -110,7 +116,7 @@ void engine::write_text(index_writer& out) const {
       out.number(shared);
       out.text(one.key.substr(shared));
       out.number(one.mod_revision.value);
-      out.value(checksum_of(one) + later_rules_mark);
+      out.value(checksum_of(one) + size_mark(one, i.settings.scope) + later_rules_mark);
       before = one.key;
       out.may_pause(200 + one.value.size() / 4);
     }
@@ -160,7 +166,7 @@ bool engine::impl::confirm(doc_id d) {
   const auto saved = std::exchange(unconfirmed[d], {});
   const auto now = docs.at(d);
   if (!saved.is_loaded || saved.mod_revision != now.mod_revision) return false;
-  const auto mark = saved.checksum - checksum_of(now);
+  const auto mark = saved.checksum - checksum_of(now) - size_mark(now, settings.scope);
   if (mark == 0) text_changes += text_change_bytes; // so that it is saved with the mark
   const bool same =
       mark == later_rules_mark || (mark == 0 && !is_indexed_differently_since_0_4(document_of(d), settings));

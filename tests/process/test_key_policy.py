@@ -112,12 +112,16 @@ def test_a_query_goes_to_the_model_of_the_only_collection_while_that_is_empty(cl
 
 def test_a_value_that_is_too_large_for_the_index_is_found_by_its_client_vector(cluster, cli):
     manage(cluster, "PUT /v1/collections/own", {"client_vectors": {"dimension": 2}})
-    values = [{"base64": base64.b64encode(b"\xff" * 1_100_000).decode()}, {"text": "word " * 220_000}]
+    values = [{"base64": base64.b64encode(b"\xff" * 1_100_000).decode()}, {"text": "word " * 220_000, "n": 1}]
     items = [{"key": f"own/{n}", "value": value, "vector": [1, n]} for n, value in enumerate(values)]
     manage(cluster, "POST /v1/bulk", {"items": items})
-    for _ in ("as written", "after a restart"):
-        found = manage(cluster, "POST /v1/search", {"collection": "own", "mode": "semantic", "vector": [1, 0]})
-        assert [hit["key"] for hit in found["hits"]] == ["own/0", "own/1"]
-        assert manage(cluster, "GET /v1/search?q=word")["total"] == 0
-        cluster.nodes[0].terminate()
-        cluster.nodes[0].start().wait_ready()
+    search = {"collection": "own", "mode": "semantic", "vector": [1, 0]}
+    node, config = cluster.nodes[0], cluster.config_path.read_text()
+    for has_words, next_limit in ((False, "1MiB"), (False, "2MiB"), (True, "1MiB")):
+        for condition, keys in (("", ["own/0", "own/1"]), ("-n=1", ["own/0"])):
+            found = manage(cluster, "POST /v1/search", {**search, "filter": condition})
+            assert [hit["key"] for hit in found["hits"]] == keys
+        assert manage(cluster, "GET /v1/search?q=word")["total"] == has_words
+        node.terminate()
+        cluster.config_path.write_text(f'{config}\n[search]\nvalue_bytes = "{next_limit}"\n')
+        node.start().wait_ready()

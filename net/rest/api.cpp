@@ -52,7 +52,7 @@ credentials read_authorization(std::string_view header) {
 bool says_nothing(std::string_view body) {
   const auto text = ascii::trimmed(body);
   if (text.starts_with('{')) return ascii::trimmed(text.substr(1)) == "}";
-  return text.empty() || text == "null" || text == "[]" || text == R"("")";
+  return text.empty() || text == "null" || text == R"("")";
 }
 
 /// Refuses what may be meant to restrain a write, and what its route would not look at.

@@ -10,7 +10,7 @@ namespace troupe::client {
 namespace {
 
 constexpr std::string_view safe_way_to_restore =
-    "To keep the cluster's collections, delete the keys that you want back, and restore with --missing-only";
+    "--missing-only keeps the cluster's collections, and restores the keys that do not exist";
 
 bool prefixes_overlap(std::string_view a, std::string_view b) {
   return a.starts_with(b) || b.starts_with(a);

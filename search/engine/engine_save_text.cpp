@@ -74,7 +74,7 @@ std::string analysis_of_sample(analyzer& words) {
 /// This is added to the checksum of a value that is too large to have its words indexed, so that another
 /// limit has it indexed again.
 std::uint32_t size_mark(const corpus::entry& one, const index_scope& scope) {
-  return one.value.size() > scope.value_bytes_max ? 0x100 : 0;
+  return one.value.size() > scope.value_bytes_max ? 0x10000 : 0;
 }
 
 } // namespace

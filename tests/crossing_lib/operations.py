@@ -64,8 +64,13 @@ def dump(run, prefix="", vectors=False):
 
 def load(run):
     """Imports the last dump, without the lines whose lease has ended or whose client vector no longer fits."""
-    usable = [(line, key, entry) for line, key, entry in run.dump if entry.expiry in (None, "ttl", run.lease)
-              and (not entry.vector or len(entry.vector) == run.model.dimension(key))]
+    usable = []
+    for line, key, entry in run.dump:
+        if run.model.dimension(key):  # Such a key also takes a vector that a model has made.
+            entry = dataclasses.replace(entry, vector=json.loads(line).get("vector"))
+        fits = not entry.vector or len(entry.vector) == run.model.dimension(key)
+        if fits and entry.expiry in (None, "ttl", run.lease):
+            usable.append((line, key, entry))
     if usable:
         run.nodes.troupe("import", "--format=dump", stdin=b"".join(line + b"\n" for line, _, _ in usable))
     for _, key, entry in usable:

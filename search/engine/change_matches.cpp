@@ -43,6 +43,8 @@ class match_check {
 public:
   explicit match_check(const search_plan& plan)
       : plan_(plan), filter_(plan.filter.tree.value()),
+        trusts_index_(plan.request.filter.size() > limits::search_query_bytes_max &&
+                      find_node(filter_, matches_words) == nullptr),
         // It borrows the analyzer of this thread.
         alone_(text_index::make(*plan.index.settings.text, {std::shared_ptr<void>{}, &plan.words()}).value()),
         found_(plan.index.text->slots_matching(plan.matching(filter_))), proposed_(found_) {
@@ -102,9 +104,7 @@ private:
   const search_plan& plan_;
   const query_node& filter_;
   /// Reading a long list again for each value is slow, and the index answers comparisons exactly.
-  bool trusts_index_ = plan_.request.filter.size() >
-                           limits::search_query_bytes_max&& find_node(filter_, matches_words) ==
-                       nullptr;
+  bool trusts_index_;
   text_index alone_;
   slot_set found_;    ///< A search would find these.
   slot_set proposed_; ///< These may pass by either reading of the ranges.

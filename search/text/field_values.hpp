@@ -7,6 +7,11 @@
 
 namespace troupe::search {
 
+/// Returns the types that a field has in some documents of one index, together with those of `known`.
+/// `among` are live slots, or null for all of them.
+field_types types_of_field(const inverted_index& index, const slot_set* among, std::string_view field,
+                           pace pacing = {}, field_types known = {});
+
 /// Tells what some documents of one or several indexes have in a field. No answer depends on other documents.
 /// It is valid until an index changes.
 class field_values {
@@ -29,12 +34,7 @@ private:
     const slot_set* among;
 
     auto column(std::string_view field) const { return index->columns().find(index->fields().find(field)); }
-    bool shows(slot_t stored) const;
   };
-
-  /// Whether fits(i) holds for the place of any of the facts.
-  template <class Fits>
-  bool any_fact(const fact_slots& facts, const Fits& fits) const;
 
   pace pacing_;
   std::vector<source> sources_;

@@ -3,6 +3,7 @@
 #include "base/ascii.hpp"
 #include "command/key_ranges.hpp"
 #include "search/documents/points.hpp"
+#include "search/text/field_values.hpp"
 #include "search/words/edit_distance.hpp"
 
 #include <set>
@@ -34,16 +35,7 @@ bool known_fields::contains_path(const std::string& name) const {
 }
 
 field_types known_fields::types_of(std::string_view name) const {
-  const auto column = index_.columns().find(index_.fields().find(name));
-  if (!column) return {};
-  const auto has = [&](const auto& facts) {
-    return facts.slots.any_of([&](slot_t stored) {
-      const auto s = index_.slots().from_stored(stored);
-      return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
-    });
-  };
-  return {has(column->numbers) || has(column->large_numbers), has(column->booleans), has(column->keywords),
-          has(column->long_strings)};
+  return types_of_field(index_, visible_, name);
 }
 
 bool known_fields::has_long_strings(std::string_view name) const {

@@ -266,6 +266,20 @@ result<void> column::check_agreement(column_type stored) {
                  type_flag(name_, other));
 }
 
+/// Fails if some cells give their stored values by the reading of the column, and others by the opposite one.
+result<void> column::check_one_reading(const stored_column& stored) {
+  const auto conflict = stored.conflict_in(reading_);
+  if (!conflict) return {};
+  const auto remedy = conflict->has_one_reading ? type() : column_type::text;
+  question_ = {
+      "column " + in_quotes(name_) + " contradicts the stored records: " + in_quotes(conflict->cell) +
+          " keeps its value only as " + std::string{to_string(type())} + ", and " +
+          in_quotes(conflict->other_cell) + " only as " + std::string{to_string(other_reading_of(type()))},
+      {{"--type", name_ + "=" + std::string{to_string(remedy)}, wording_of(remedy).first}}};
+  return refusal(question_.text + ". Nothing was changed; write the cells alike, or add " +
+                 type_flag(name_, remedy));
+}
+
 result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings,
                             const stored_column* stored) {
   std::vector<std::string> own_warnings;
@@ -296,6 +310,8 @@ result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings,
                          (kept->type != type() ? "; " + type_flag(name_, type()) + " changes them" : ""));
     reading_ = *kept;
   }
+  if (stored != nullptr && (!given_ || given_ == column_type::date))
+    if (auto agrees = check_one_reading(*stored); !agrees) return agrees;
   if (const auto others = misfits(type()); !given_ && others.count > 0)
     warnings.push_back(but_for(others) + "; such cells stay text, which comparisons do not find. " +
                        type_flag(name_, column_type::text) + " keeps the whole column as text");

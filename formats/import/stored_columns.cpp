@@ -109,6 +109,28 @@ std::size_t stored_column::witnesses_of(const cell_reading& reading) const {
   return count - std::min(count, reproduced_by(rival, &reading));
 }
 
+std::optional<stored_column::conflict> stored_column::conflict_in(const cell_reading& reading) const {
+  const auto rival = rival_of(reading);
+  std::vector<const sample*> supporting;
+  std::vector<const sample*> opposing;
+  const sample* misfit = nullptr;
+  for (const auto& alike : samples_)
+    for (const auto& [row, one] : alike) {
+      std::string own;
+      std::string other;
+      const bool fits = reading.append(own, one.cell);
+      const bool fits_rival = rival.append(other, one.cell);
+      if (!one.stored || is_same_value(own, other)) continue;
+      if (is_same_value(own, *one.stored)) supporting.push_back(&one);
+      if (!fits_rival || !is_same_value(other, *one.stored)) continue;
+      opposing.push_back(&one);
+      if (!fits) misfit = &one;
+    }
+  if (supporting.empty() || (misfit == nullptr && opposing.size() < supporting.size())) return std::nullopt;
+  return conflict{supporting.front()->cell, (misfit != nullptr ? misfit : opposing.front())->cell,
+                  misfit == nullptr};
+}
+
 bool stored_column::has_two_readings(const cell_reading& reading) const {
   for (const auto& alike : samples_)
     for (const auto& [row, one] : alike) {

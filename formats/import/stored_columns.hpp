@@ -33,6 +33,16 @@ public:
   std::size_t witnesses_of(const cell_reading& reading) const;
   bool proves(const cell_reading& reading) const { return witnesses_of(reading) > 0; }
 
+  /// Two cells that give the stored values of their rows by opposite readings.
+  struct conflict {
+    std::string cell;       ///< This one needs the reading that was asked about.
+    std::string other_cell; ///< This one needs the other decimal mark, or the other order of day and month.
+    bool has_one_reading = false; ///< It is false if no reading fits both cells.
+  };
+  /// Returns such cells if they leave open which rows have stayed the same. A few cells that both readings
+  /// fit, among more that support `reading`, count as corrections.
+  std::optional<conflict> conflict_in(const cell_reading& reading) const;
+
 private:
   struct sample {
     std::string cell;

@@ -196,6 +196,39 @@ TEST_F(import_sync, a_file_that_contradicts_the_stored_reading_needs_an_option) 
   EXPECT_THAT(sync(first + R"({"id":2,"v":"03/13/2024"})"), HasSubstr("contradicts"));
 }
 
+TEST_F(import_sync, a_file_whose_cells_match_the_stored_values_by_both_readings_is_refused) {
+  // Nothing tells which of the rows has stayed the same, so either reading could change an unchanged one.
+  struct respelling {
+    std::vector<std::string> before, after;
+    std::string option;
+  };
+  for (const auto& [before, after, option] : std::vector<respelling>{
+           {{"03/19/2024", "", "03/20/2024"}, {"03/19/2024", "", "20/03/2024"}, "v=text"},
+           {{"19/03/2024", "", "20/03/2024"}, {"19/03/2024", "", "03/20/2024"}, "v=text"},
+           {{"03/19/2024", "03/20/2024", "03/21/2024"}, {"03/19/2024", "20/03/2024", "21/03/2024"}, "v=text"},
+           {{"1,5", "2,5"}, {"1,5", "2.5"}, "v=text"},
+           {{"1.5", "2.5", "3.5"}, {"1.5", "2,5", "3,5"}, "v=text"},
+           {{"03/04/2024", "05/06/2024", "01/13/2024"},
+            {"03/04/2024", "06/05/2024", "14/01/2024"},
+            "v=date-dmy"}}) {
+    SCOPED_TRACE(after.back());
+    types_.clear();
+    begin_with(before);
+    const auto stored = keys_;
+    EXPECT_THAT(sync_cells(after),
+                testing::AllOf(HasSubstr("contradict"), HasSubstr("add --type " + option)));
+    EXPECT_TRUE(keys_ == stored);
+    types_ = {parse_type_option(option).value()};
+    EXPECT_THAT(sync_cells(after), testing::ContainsRegex("[23] changed"));
+  }
+}
+
+TEST_F(import_sync, one_date_whose_day_and_month_were_swapped_is_a_change) {
+  begin_with({"03/04/2024", "05/06/2024", "07/08/2024", "01/13/2024"});
+  EXPECT_THAT(sync_cells({"03/04/2024", "05/06/2024", "08/07/2024", "01/13/2024"}),
+              HasSubstr("1 changed, 3 unchanged"));
+}
+
 TEST_F(import_sync, another_table_with_the_same_keys_needs_a_limit_that_covers_them) {
   const std::string customers = "id,name\n1,a\n2,b\n3,c\n4,d\n";
   EXPECT_THAT(sync(customers, 3), HasSubstr("4 of 4 stored objects"));

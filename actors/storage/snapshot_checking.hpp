@@ -1,0 +1,25 @@
+#pragma once
+
+// Verifies the newest snapshot in the background, in an endless round.
+
+#include "actors/storage/kept_snapshots.hpp"
+
+namespace troupe {
+
+class snapshot_checking {
+public:
+  snapshot_checking(snapshotter_context& ctx, kept_snapshots& kept, open_snapshots& open)
+      : ctx_(ctx), kept_(kept), verified_(open.verified) {}
+
+  /// Reads about so many further bytes, and has the snapshot replaced if they are damaged.
+  void verify_next(std::size_t bytes);
+
+private:
+  result<void> read_on(std::size_t bytes);
+
+  snapshotter_context& ctx_;
+  kept_snapshots& kept_;
+  std::optional<storage::snapshot_verifier>& verified_;
+};
+
+} // namespace troupe

@@ -1,4 +1,4 @@
-"""One node with its values on disk, for four shapes of data."""
+"""One node with its values on disk, for five shapes of data."""
 
 # mypy: allow-untyped-calls
 
@@ -9,6 +9,7 @@ import os
 import random
 import statistics
 import time
+import uuid
 from collections.abc import Callable
 from pathlib import Path
 
@@ -45,6 +46,20 @@ class Source:
                           "rating": number(50) / 10, "stock": number(300), "year": 2000 + number(26),
                           "sale": not number(5)}}
 
+    def order(self) -> dict[str, object]:
+        """Returns about 480 bytes with six UUIDs, of which those of the customer and the products repeat."""
+        number = self.dice.randrange
+
+        def one_of(count: int) -> str:
+            return str(uuid.UUID(bytes=random.Random(number(count)).randbytes(16), version=4))
+
+        created = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(1_700_000_000 + number(10**8)))
+        lines = [{"product": one_of(5_000), "quantity": 1 + number(5), "price": number(10**4) / 100} for _ in range(2)]
+        return {"value": {"id": one_of(10**18), "customer": one_of(10**5), "payment": one_of(10**18),
+                          "shipment": one_of(10**18), "lines": lines, "created": created,
+                          "status": self.dice.choice(["open", "paid", "shipped"]), "city": self.text(20),
+                          "total": number(10**5) / 100}}
+
 
 @dataclasses.dataclass(frozen=True)
 class Shape:
@@ -56,6 +71,7 @@ class Shape:
 
 SHAPES = {
     "records": Shape(2_000_000, 600, 0.65, Source.record),
+    "orders": Shape(1_000_000, 550, 0.44, Source.order),
     "articles": Shape(400_000, 5_100, 1.2, lambda source: {"value": source.text(5_000)}),
     "chunks": Shape(300_000, 4_250, 1.4, lambda source: {"value": source.text(1_000), "vector": source.vector()}),
     "binaries": Shape(200_000, 16_450, 25,

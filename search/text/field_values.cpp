@@ -71,7 +71,7 @@ field_values::find_string(const std::string& field, std::size_t most,
         return false;
       if (seen.size() < remembered_max) seen.insert(id);
       pacing_.spend(50);
-      if (const auto text = from.index->columns().keyword(id); fits(text)) found = text;
+      if (const auto text = from.index->columns().keyword(id); fits(text.view())) found = text.view();
       return found || --most == 0;
     };
     if (column && any_fact(column->keywords.slots, pacing_, ends)) break;

@@ -121,11 +121,11 @@ TEST(keyword_table, refers_to_the_value_of_a_rare_keyword) {
   keyword_table table;
   const blob first{R"({"name":"harbour lights"})"};
   const auto id = table.acquire("harbour lights", first);
-  EXPECT_TRUE(lies_in(table.text(id), first));
+  EXPECT_TRUE(lies_in(table.text(id).view(), first));
   const blob second{R"({"price":1,"name":"harbour lights"})"};
   EXPECT_EQ(table.acquire("harbour lights", second, first), id);
   EXPECT_EQ(table.acquire("harbour lights", second, first), id); // in another field
-  EXPECT_TRUE(lies_in(table.text(id), second));
+  EXPECT_TRUE(lies_in(table.text(id).view(), second));
   EXPECT_EQ(table.text(id), "harbour lights");
 }
 
@@ -135,7 +135,7 @@ TEST(keyword_table, copies_a_keyword_of_two_documents) {
   const blob other{R"({"title":"harbour lights"})"};
   const auto id = table.acquire("harbour lights", one);
   EXPECT_EQ(table.acquire("harbour lights", other), id);
-  EXPECT_FALSE(lies_in(table.text(id), one) || lies_in(table.text(id), other));
+  EXPECT_FALSE(lies_in(table.text(id).view(), one) || lies_in(table.text(id).view(), other));
   EXPECT_EQ(table.text(id), "harbour lights");
 }
 
@@ -150,7 +150,7 @@ TEST(keyword_table, keeps_no_value_in_memory_that_is_much_larger_than_its_keywor
     const auto text =
         index.columns().keyword(index.columns().find(index.fields().find("a"))->keywords.values[0]);
     EXPECT_EQ(text, "harbour");
-    return lies_in(text, value);
+    return lies_in(text.view(), value);
   };
   EXPECT_FALSE(is_shared(0, 1'000));
   EXPECT_TRUE(is_shared(10, 1'000));
@@ -177,6 +177,33 @@ TEST(keyword_table, is_a_counted_set) {
     ASSERT_EQ(table.text(id), text);
   }
   EXPECT_LE(table.limit(), expected.size());
+}
+
+TEST(keyword_table, packs_uuids_and_keeps_every_text_that_only_looks_like_one) {
+  keyword_table table;
+  std::map<std::string, term_id> ids;
+  for (const std::string uuid :
+       {"0123abcd-ef45-4789-9fed-cba987654321", "0123ABCD-EF45-4789-9FED-CBA987654321",
+        "00000000-0000-0000-0000-000000000000"})
+    for (std::size_t at = 0; at < uuid.size(); ++at)
+      for (const char other : {uuid[at], 'a', 'F', 'g', '-', '@', '\xe1'}) {
+        const auto text = std::string{uuid}.replace(at, 1, 1, other);
+        if (!ids.contains(text)) ids[text] = table.acquire(text, {});
+      }
+  for (const auto& [text, id] : ids) {
+    EXPECT_EQ(table.text(id).view(), text);
+    EXPECT_EQ(table.find(text), id);
+    table.release(id);
+  }
+  for (int round = 0; round < 2; ++round) {
+    std::vector<term_id> added;
+    for (int n = 100'000; n < 140'000; ++n)
+      added.push_back(table.acquire("0123abcd-ef45-4789-9fed-cba987" + std::to_string(n), {}));
+    EXPECT_EQ(table.text(added.back()).view(), "0123abcd-ef45-4789-9fed-cba987139999");
+    EXPECT_LT(table.memory_bytes(), 55 * added.size());
+    for (const auto id : added)
+      table.release(id);
+  }
 }
 
 TEST(short_texts, are_found_however_new_they_are) {

@@ -108,8 +108,9 @@ void field_columns::match_keywords(const slot_table& slots, pace pacing, const c
   using op_t = query_node::comparison;
   if (node.op != op_t::equal && node.op != op_t::not_equal) {
     const std::string_view text = node.text;
-    return insert_chosen(c.keywords, slots, pacing, out,
-                         one_by_one(pacing, 10, [&](term_id v) { return holds(node.op, keyword(v), text); }));
+    return insert_chosen(c.keywords, slots, pacing, out, one_by_one(pacing, 10, [&](term_id v) {
+                           return holds(node.op, keyword(v).view(), text);
+                         }));
   }
   match_long_strings(slots, pacing, c, node, out);
   const auto id = keywords_.find(node.text);
@@ -141,7 +142,7 @@ void field_columns::matches(const slot_table& slots, pace pacing, field_number f
     std::vector<std::pair<term_id, bool>> known(4096, {term_dictionary::none, false});
     insert_chosen(c.keywords, slots, pacing, out, one_by_one(pacing, 40, [&](term_id v) {
                     auto& cached = known[v % known.size()];
-                    if (cached.first != v) cached = {v, holds_for_time(node, keyword(v))};
+                    if (cached.first != v) cached = {v, holds_for_time(node, keyword(v).view())};
                     return cached.second;
                   }));
     match_long_strings(slots, pacing, c, node, out);
@@ -206,7 +207,7 @@ void field_columns::matches_any(const slot_table& slots, pace pacing, field_numb
   scan(c->booleans, booleans);
   if (times.empty()) return;
   std::string scratch;
-  const auto is_listed = [&](term_id v) { return times.contains(sortable_text(keyword(v), scratch)); };
+  const auto is_listed = [&](term_id v) { return times.contains(sortable_text(keyword(v).view(), scratch)); };
   insert_chosen(c->keywords, slots, pacing, out, one_by_one(pacing, 200, is_listed));
 }
 

@@ -55,7 +55,7 @@ public:
   std::shared_ptr<const column> find(std::optional<field_number> f) const;
   /// Some time before add(), so that its cache misses overlap with other work.
   void prefetch(std::string_view keyword) const { keywords_.prefetch(keyword); }
-  std::string_view keyword(term_id id) const { return keywords_.text(id); }
+  keyword_text keyword(term_id id) const { return keywords_.text(id); }
   /// Returns term_dictionary::none if no field has this string.
   term_id find_keyword(std::string_view text) const { return keywords_.find(text); }
   /// Whether one of these slots, which are live, has a fact of this field.

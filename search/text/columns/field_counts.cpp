@@ -205,12 +205,13 @@ facet_counts count_facet(const inverted_index& index, pace pacing, std::string_v
   booleans.append_to(out.values, facet_value::type::boolean,
                      [](bool v) { return std::string{v ? "true" : "false"}; });
 
-  most_frequent<std::string_view> strings{limit, pacing};
+  most_frequent<keyword_text> strings{limit, pacing};
   count(c->keywords, [&](counted_key key, std::uint32_t n) {
     const auto text = index.columns().keyword(static_cast<term_id>(key.bits));
-    strings.offer(text, n, [&] { return !is_listed || is_listed(text); });
+    strings.offer(text, n, [&] { return !is_listed || is_listed(text.view()); });
   });
-  strings.append_to(out.values, facet_value::type::string, [](std::string_view v) { return std::string{v}; });
+  strings.append_to(out.values, facet_value::type::string,
+                    [](const keyword_text& v) { return std::string{v.view()}; });
 
   std::ranges::stable_sort(out.values, std::greater{}, &facet_value::count);
   if (out.values.size() > limit) out.values.resize(limit);

@@ -53,7 +53,8 @@ bool narrow_by_strings(const inverted_index& index, pace pacing, const field_col
   leading_slots<std::string> leading{choice.wanted, descending};
   std::string scratch;
   each_among(c.keywords, index.slots(), pacing, choice.undecided, 60, [&](slot_t s, term_id v) {
-    const auto text = index.columns().keyword(v);
+    const auto keyword = index.columns().keyword(v);
+    const auto text = keyword.view();
     if (alphabet == nullptr) return leading.offer(s, sortable_text(text, scratch));
     pacing.spend(100);
     if (leading.bound() == nullptr || alphabet->may_reach(text, *leading.bound(), descending))
@@ -89,7 +90,8 @@ sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_ke
   for (const auto v : c->booleans.of_slot(table, s))
     offer({sort_value::kind::boolean, v != 0 ? 1.0 : 0.0});
   for (const auto v : c->keywords.of_slot(table, s)) {
-    const auto text = index.columns().keyword(v);
+    const auto keyword = index.columns().keyword(v);
+    const auto text = keyword.view();
     offer(alphabet != nullptr ? sort_value{sort_value::kind::string, {}, alphabet->key_of(text)}
                               : value_of_string(text));
   }

@@ -15,13 +15,28 @@ constexpr std::size_t blob_head_bytes = 8;
 
 void keyword_table::place(keyword& k, blob bytes, std::size_t begin, std::size_t size) {
   const auto own_bytes = [&] {
-    return k.is_shared() || k.size == 0 ? 0 : allocated_bytes(blob_head_bytes + k.size);
+    return k.is_shared() || k.bytes.empty() ? 0 : allocated_bytes(blob_head_bytes + k.size);
   };
+  if (k.is_uuid()) push_tightly(free_uuids_, k.uuid_place());
   copied_bytes_ -= own_bytes();
   k.bytes = std::move(bytes);
   k.begin = static_cast<std::uint16_t>(begin);
   k.size = static_cast<std::uint16_t>(size);
   copied_bytes_ += own_bytes();
+}
+
+void keyword_table::copy(keyword& k, std::string_view text) {
+  const auto uuid = uuids_.size() < INT32_MAX ? packed_uuid::of(text) : std::nullopt;
+  if (!uuid) return place(k, blob{text}, 0, text.size());
+  auto at = uuids_.size();
+  if (!free_uuids_.empty()) {
+    at = free_uuids_.back();
+    free_uuids_.pop_back();
+  }
+  uuids_.grow_to(at + 1);
+  uuids_[at] = uuid->bytes;
+  const auto number = 2 * (at + 1) + (uuid->is_upper_case ? 1 : 0);
+  place(k, {}, number >> 16, number % (1U << 16));
 }
 
 bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& value) {
@@ -56,7 +71,7 @@ term_id keyword_table::acquire(const hashed& wanted, const blob& value, const bl
   if (!is_new && (!k.is_shared() || k.refers_to(value))) return id;
   // A keyword of several documents is copied, because it may outlive any one of them.
   const bool has_one_document = is_new || k.refers_to(replaced);
-  if (!has_one_document || !refer_to(k, text, value)) place(k, blob{text}, 0, text.size());
+  if (!has_one_document || !refer_to(k, text, value)) copy(k, text);
   return id;
 }
 
@@ -70,6 +85,9 @@ void keyword_table::release(term_id id) {
 
 void keyword_table::shrink() {
   if (by_text_.size() < by_text_.capacity() / 8) by_text_.rehash(0);
+  if (free_uuids_.size() < uuids_.size()) return;
+  uuids_.truncate(0);
+  free_uuids_ = std::vector<std::uint32_t>{};
 }
 
 term_id keyword_table::find(std::string_view text) const {
@@ -83,7 +101,8 @@ void keyword_table::reserve(std::size_t keywords) {
 
 std::uint64_t keyword_table::memory_bytes() const {
   return keywords_.memory_bytes() + by_text_.capacity() * (sizeof(term_id) + 1) +
-         free_.capacity() * sizeof(term_id) + copied_bytes_;
+         free_.capacity() * sizeof(term_id) + uuids_.memory_bytes() + capacity_bytes(free_uuids_) +
+         copied_bytes_;
 }
 
 } // namespace troupe::search

@@ -56,7 +56,7 @@ double score_boosts::measure_of(const boost& one, double number) const {
 }
 
 double score_boosts::measure_of(const boost& one, term_id keyword) const {
-  const auto time = one.half > 0 ? time_of(index_.columns().keyword(keyword)) : std::nullopt;
+  const auto time = one.half > 0 ? time_of(index_.columns().keyword(keyword).view()) : std::nullopt;
   return time ? -std::abs(static_cast<double>(*time) - static_cast<double>(now_ms_)) : no_measure;
 }
 
@@ -132,7 +132,7 @@ slot_set score_boosts::reaching(const boost& one, double measure, slot_set among
   each_among(one.column->keywords, index_.slots(), pacing_, among, 40, [&](slot_t s, term_id id) {
     auto& known = judged[id % 4'096];
     if (known.first != id)
-      known = {id, index_.columns().keyword(id) >= first_day && measure_of(one, id) >= measure};
+      known = {id, index_.columns().keyword(id).view() >= first_day && measure_of(one, id) >= measure};
     if (known.second) found.insert(s);
   });
   return found;

@@ -53,7 +53,8 @@ void field_columns::write(index_writer& out, const slot_table& slots, slot_t end
   const auto write_keyword = [&](slot_t s, term_id id) {
     if (!slots.live(s)) return out.number(keyword_code::deleted);
     if (codes[id] != 0) return out.number(codes[id]);
-    const auto text = keywords_.text(id);
+    const auto keyword = keywords_.text(id);
+    const auto text = keyword.view();
     const auto& value = value_of(slots.doc(s));
     if (const auto offset = value.is_handle() ? std::nullopt : offset_within(value.view(), text)) {
       for (const auto number : {std::size_t{keyword_code::in_value}, *offset, text.size()})

@@ -60,11 +60,13 @@ struct rough_distance {
   /// Most that it is off. Inner product: of the value, by the inequality of Cauchy and Schwarz. Otherwise: of
   /// its root, by the triangle inequality.
   double error;
+  double largest_product;
   bool is_product;
 
   rough_distance(vector_metric m, const quantisation& a, const quantisation& b, std::int32_t code_product)
       : value(-static_cast<double>(a.step) * b.step * code_product),
-        error(static_cast<double>(a.error) + b.error), is_product(m == vector_metric::inner_product) {
+        error(static_cast<double>(a.error) + b.error), largest_product(a.length * b.length),
+        is_product(m == vector_metric::inner_product) {
     if (is_product)
       error = a.error * (b.length + b.error) + a.length * b.error + underflow;
     else
@@ -77,8 +79,9 @@ struct rough_distance {
     const auto root = std::max(0.0, std::sqrt(value) + side * error);
     return root * root + side * underflow;
   }
+  /// Most products of unrelated vectors are near 0, so their error is set against the largest possible one.
   bool is_close() const {
-    return is_product ? 8 * error < std::abs(value) : 16 * 16 * error * error + 8 * underflow < value;
+    return is_product ? 8 * error < largest_product : 16 * 16 * error * error + 8 * underflow < value;
   }
 };
 

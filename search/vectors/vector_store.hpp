@@ -74,7 +74,8 @@ public:
   std::pair<float, float> distance_bounds(vector_metric m, const vector_probe& from, std::uint32_t id,
                                           std::uint32_t next = 0) const;
   /// The distance by int8 if that is certain to be within about an eighth of distance(), otherwise
-  /// distance(). With hundreds of dimensions it is usually within a thousandth.
+  /// distance(). For the inner product it is an eighth of the product of the lengths. With hundreds of
+  /// dimensions it is usually within a thousandth.
   float estimate(vector_metric m, const vector_probe& from, std::uint32_t id, std::uint32_t next = 0) const;
   float estimate(vector_metric m, std::uint32_t from, std::uint32_t id) const;
 

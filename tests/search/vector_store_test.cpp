@@ -40,8 +40,11 @@ TEST(vector_store, its_bounds_hold_for_every_shape_and_scale) {
         for (auto m : {vector_metric::l2, vector_metric::inner_product}) {
           const auto exact = store.distance(m, probe.floats(), b);
           ASSERT_LE(store.least_distance(m, probe, b), exact) << dimension << ' ' << a << ' ' << b;
-          ASSERT_NEAR(store.estimate(m, probe, b), exact, 0.15 * std::abs(exact)) << a << ' ' << b;
-          ASSERT_NEAR(store.estimate(m, a, b), exact, 0.15 * std::abs(exact)) << a << ' ' << b;
+          const auto lengths =
+              std::sqrt(squared_length(probe.numbers()) * squared_length(store.numbers_of(b)));
+          const auto error = 0.15 * (m == vector_metric::l2 ? exact : lengths);
+          ASSERT_NEAR(store.estimate(m, probe, b), exact, error) << a << ' ' << b;
+          ASSERT_NEAR(store.estimate(m, a, b), exact, error) << a << ' ' << b;
         }
     }
   }

@@ -62,7 +62,12 @@ void fsm::campaign() {
 }
 
 void fsm::become_candidate(bool transferred) {
-  set_hard_state({state_.term + 1, self_});
+  // If the only voter is put back to an earlier state, it would lead the same terms again, and its read
+  // replicas could not tell the new entries from those that they have. So it skips a random number of terms.
+  constexpr std::uint64_t skipped_terms_max = 10'000;
+  const bool skips =
+      is_quorum({self_}) && std::ranges::any_of(log_.members().members, is_read_replica, &member::storage);
+  set_hard_state({state_.term + 1 + (skips ? random_.between(0, skipped_terms_max) : 0), self_});
   role_ = candidate_role{};
   note(event_kind::became_candidate, {}, transferred ? event_reason::transferred : event_reason::none);
   election_ticks_ = 0;

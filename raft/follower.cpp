@@ -13,6 +13,7 @@ namespace troupe::raft {
 
 void fsm::step(follower_role& role, const node_id& from, append_request& m) {
   follow(from);
+  if (reports_contradiction(role, is_read_replica(storage_) && contradicts_commit(m))) return;
   extend_promise(m.lease_promise_us);
   bool new_round = m.read_round > role.read_round;
   role.read_round = std::max(role.read_round, m.read_round);
@@ -31,6 +32,27 @@ void fsm::step(follower_role& role, const node_id& from, append_request& m) {
   commit_to(std::min(m.commit, role.matched));
   // New entries are acknowledged when they are durable; all other requests are answered at once.
   if (new_round || (m.acknowledge && !appended)) role.answer_due = true;
+}
+
+bool fsm::contradicts_commit(index_t index, term_t term) const {
+  return index <= commit_ && log_.term(index).value_or(term) != term;
+}
+
+bool fsm::contradicts_commit(const append_request& m) const {
+  // When a leader asks for a proof, its own term stands in for one that it no longer knows.
+  const bool may_ask_for_proof = m.entries.empty() && m.previous_term == m.term;
+  return (!may_ask_for_proof && contradicts_commit(m.previous_index, m.previous_term)) ||
+         std::ranges::any_of(m.entries,
+                             [this](const entry& e) { return contradicts_commit(e.index, e.term); });
+}
+
+/// A read replica whose committed entries the leader contradicts keeps them, since the voters may have been
+/// put back to an earlier state. It takes nothing more from that leader, and answers with a refusal that has
+/// the leader stop it. Returns whether that is so.
+bool fsm::reports_contradiction(follower_role& role, bool is_contradicted) {
+  role.is_contradicted = role.is_contradicted || is_contradicted;
+  if (role.is_contradicted) send(leader_, append_response{state_.term, false, {}, commit_, {}, 0});
+  return role.is_contradicted;
 }
 
 /// Removes conflicting entries and appends the missing ones (paper figure 2, steps 3 and 4). False: the log
@@ -75,7 +97,7 @@ void fsm::refuse_append(const node_id& from, const follower_role& role, const ap
 }
 
 void fsm::answer_leader(follower_role& role) {
-  if (!leader_) return;
+  if (!leader_ || role.is_contradicted) return;
   auto durable_match = std::min(role.matched, durability_.durable_index());
   if (deliberately(bug::ack_before_durable)) durable_match = role.matched;
   if (durability_.state_is_durable() && (role.answer_due || durable_match > role.acknowledged)) {
@@ -88,6 +110,7 @@ void fsm::answer_leader(follower_role& role) {
 }
 
 void fsm::step(follower_role& role, const node_id&, read_index_response& m) {
+  if (role.is_contradicted) return;
   // The index is committed, and the leader may not have said so yet.
   if (m.granted && !receiver_.installing()) commit_to(std::min(m.index, role.matched));
   auto ids = read_index_requests_.answered(m.number);
@@ -100,6 +123,8 @@ void fsm::step(follower_role& role, const node_id&, read_index_response& m) {
 
 void fsm::step(follower_role& role, const node_id& from, install_snapshot& m) {
   follow(from);
+  if (reports_contradiction(role, is_read_replica(storage_) && contradicts_commit(m.meta.index, m.meta.term)))
+    return;
   if (receiver_.installing()) return;
   if (m.meta.index <= commit_ || log_.matches(m.meta.index, m.meta.term)) {
     // The log already has all entries of the snapshot. They are acknowledged when they are durable.

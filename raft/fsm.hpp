@@ -175,6 +175,9 @@ private:
   void step(follower_role& role, const node_id& from, install_snapshot& m);
   void step(follower_role& role, const node_id& from, read_index_response& m);
   void refuse_append(const node_id& from, const follower_role& role, const append_request& m);
+  bool contradicts_commit(index_t index, term_t term) const;
+  bool contradicts_commit(const append_request& m) const;
+  bool reports_contradiction(follower_role& role, bool is_contradicted);
   bool append_missing(append_request& m);
   void answer_installed(index_t snapshot_index);
   void answer_leader(follower_role& role);
@@ -201,6 +204,8 @@ private:
   void step(leader_role& role, const node_id& from, install_snapshot_response& m);
   void step(leader_role& role, const node_id& from, read_index_request& m);
   void matched(leader_role& role, progress& pr, index_t index);
+  bool is_unsent(const leader_role& role, const progress& pr, index_t index) const;
+  void found_ahead(const node_id& replica, progress& pr);
   void refused(progress& pr, const append_response& m);
   void check_proof(leader_role& role, const node_id& from, progress& pr, const append_response& m);
   void advance_commit(leader_role& role);

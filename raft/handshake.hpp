@@ -34,7 +34,8 @@ struct hello {
   std::vector<std::string> addresses; ///< peer addresses of the whole cluster, sorted
   bootstrap_record record;
   bool joining = false; ///< the folder is empty, and its node waits to be added to a cluster
-  /// The newest membership in the sender's log that names the sender. None while its log has not begun.
+  /// The newest membership in the sender's log that names the sender. None while its log has not begun. A
+  /// read replica gives its last committed entry instead, at which it is still a member.
   log_position listed_at = {};
   feature_level known_level = feature_level_newest; ///< the newest one that the sender's build knows
   std::string version = {};                         ///< of the sender's build, for people

@@ -16,6 +16,8 @@ std::string replaced(const member& node, const membership& known, bool is_self);
 std::string folder_of_another_node(const member& self, const membership& known);
 /// Most nodes of the cluster file belong to another cluster than this folder.
 std::string foreign_folder(const std::string& data_folder, const cluster_id& cluster);
+/// The read replica `node` has the data of `cluster`, and meets another one.
+std::string replica_of_another_cluster(const member& node, const cluster_id& cluster);
 std::string acceptance_lost(const member& self, const std::string& address);
 std::string another_cluster(const std::string& address, const membership& theirs);
 std::string not_in_list(const member& self, const std::vector<std::string>& ours, const std::string& address,
@@ -34,7 +36,8 @@ std::string waiting(const member& node, const membership& known);
 std::string id_taken(const member& node, const member& holder, const membership& known);
 /// `known` no longer names `node`.
 std::string removed(const member& node, const membership& known);
-/// The disk of `node` lost entries that `node` had acknowledged to a leader of the cluster.
+/// The disk of `node` lost entries that `node` had acknowledged to a leader of the cluster. A read replica
+/// may instead have entries that the voters have lost.
 std::string lost_log(const member& node, const membership& known);
 /// The build of the node does not know the feature level of the cluster.
 std::string old_version(const hello& theirs, feature_level level, const membership& known);

@@ -21,6 +21,10 @@ void fsm::step(leader_role& role, const node_id& from, append_response& m) {
   if (found == role.others.end()) return;
   auto& pr = found->second;
   if (pr.lost_log) return;
+  // No other refusal has a hint beyond the entry that it refuses.
+  if (pr.is_read_replica && (m.accepted ? is_unsent(role, pr, m.index) : m.hint_index > m.index))
+    return found_ahead(from, pr);
+  pr.awaits_first_answer = false;
   if (pr.unproven) check_proof(role, from, pr, m);
   if (!pr.is_proven()) return;
   pr.ticks_since_contact = 0;
@@ -29,6 +33,17 @@ void fsm::step(leader_role& role, const node_id& from, append_response& m) {
     matched(role, pr, m.index);
   else
     refused(pr, m);
+}
+
+/// Returns whether this leader cannot have given the follower that entry.
+bool fsm::is_unsent(const leader_role& role, const progress& pr, index_t index) const {
+  return index > log_.last_index() || (pr.awaits_first_answer && index >= role.first_own);
+}
+
+/// A read replica counts for no majority, so the leader can go on without it, whoever has lost what.
+void fsm::found_ahead(const node_id& replica, progress& pr) {
+  pr.lost_log = true;
+  next_.lost_logs.push_back({replica, {}, {}, true});
 }
 
 void fsm::matched(leader_role& role, progress& pr, index_t index) {
@@ -136,7 +151,11 @@ void fsm::read(std::vector<std::uint64_t> ids) {
 }
 
 void fsm::step(leader_role& role, const node_id& from, read_index_request& m) {
-  if (!role.others.contains(from)) return;
+  // A read replica must not answer from a log that may contradict this one. It repeats its request.
+  const auto found = role.others.find(from);
+  if (found == role.others.end() || found->second.awaits_first_answer ||
+      (found->second.is_read_replica && found->second.lost_log))
+    return;
   role.reads.add_request(from, m.number);
 }
 
@@ -226,6 +245,7 @@ void fsm::step(leader_role& role, const node_id& from, install_snapshot_response
   if (!pr.is_proven()) return;
   pr.ticks_since_contact = 0;
   if (m.status == install_status::installed) {
+    if (pr.is_read_replica && is_unsent(role, pr, m.index)) return found_ahead(from, pr);
     matched(role, pr, m.index);
     return;
   }

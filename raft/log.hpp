@@ -29,6 +29,9 @@ public:
   /// number of terms, not of entries.
   index_t last_not_after(index_t limit, term_t term) const;
 
+  /// Returns the first entry of each term, from first_index() on.
+  const std::vector<term_run>& term_runs() const { return runs_; }
+
   void append(const entry& e);
   /// Removes the entries from `from` on.
   void truncate(index_t from);

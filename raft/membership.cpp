@@ -64,8 +64,14 @@ struct applier {
   change_refusal operator()(const move_member& change) const {
     auto found = find(change.id);
     if (found == members.end()) return change_refusal::unknown;
+    // Read replicas move one at a time to where they already are, so two that swap their addresses share one
+    // for a moment.
+    const auto may_share = [&](const member& m) {
+      return is_read_replica(m.storage) && is_read_replica(found->storage);
+    };
     for (auto& m : members)
-      if (m.id != change.id && m.peer_address == change.peer_address) return change_refusal::known;
+      if (m.id != change.id && m.peer_address == change.peer_address && !may_share(m))
+        return change_refusal::known;
     found->peer_address = change.peer_address;
     found->http_address = change.http_address;
     return change_refusal::none;

@@ -94,6 +94,9 @@ struct lost_log {
   node_id member_id;
   index_t acknowledged; ///< the last entry that a former process acknowledged
   index_t holds;        ///< the last entry that the present process can hold
+  /// It is a read replica that has committed entries which this leader's log lacks. So the loss is that of
+  /// the voters, and the two indexes mean nothing.
+  bool is_ahead = false;
 
   friend bool operator==(const lost_log&, const lost_log&) = default;
 };
@@ -149,6 +152,10 @@ struct known_members {
   log_position newest_at;
   membership committed; ///< the newest one that this node knows to be committed
   log_position committed_at;
+  log_position commit = {};   ///< This is the last entry that the node knows to be committed.
+  bool is_only_voter = false; ///< Then no other node can have a committed entry that this one lacks.
+  /// For each term in the part of the log that is not compacted, this has the first entry.
+  std::vector<log_position> terms = {};
 
   friend bool operator==(const known_members&, const known_members&) = default;
 };

@@ -7,7 +7,9 @@
 namespace troupe::raft {
 
 void own_identity::set_members(const known_members& known, std::int64_t now_ms) {
-  if (find_storage(known.newest, self_))
+  if (is_read_replica(self_.storage) && find_storage(known.committed, self_))
+    listed_at_ = std::max(known.committed_at, known.commit);
+  else if (find_storage(known.newest, self_))
     listed_at_ = known.newest_at;
   else if (find_storage(known.committed, self_))
     listed_at_ = known.committed_at;
@@ -23,7 +25,8 @@ std::optional<stop_reason> own_identity::refused(const std::string& address, con
     bool is_member = find_storage(*r.members, self_) != nullptr;
     if (r.reason == hello_verdict::replaced_storage || r.reason == hello_verdict::old_version)
       return stop_reason{kind::refused, r.sentence};
-    if (r.reason == hello_verdict::lost_log && is_member) return stop_reason{kind::lost_log, {}, *r.members};
+    if (r.reason == hello_verdict::lost_log && (is_member || is_read_replica(self_.storage)))
+      return stop_reason{kind::lost_log, {}, *r.members};
     if (r.reason == hello_verdict::removed && !is_member) stop_soon(*r.members, now_ms);
     return std::nullopt;
   }

@@ -45,7 +45,7 @@ public:
   /// To be called several times a second.
   std::optional<stop_reason> tick(std::int64_t now_ms);
 
-  /// The newest membership in the log that names this node.
+  /// As hello::listed_at.
   log_position listed_at() const { return listed_at_; }
 
 private:

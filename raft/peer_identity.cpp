@@ -41,20 +41,35 @@ const member* find_storage(const membership& members, const member& who) {
 
 namespace {
 
+/// Returns whether the log shows that this committed entry of a former member is not among its own.
+bool lacks_entry(const known_members& known, log_position theirs) {
+  if (theirs.index >= known.committed_at.index) return true; // they would know of their removal
+  const auto later = std::ranges::upper_bound(known.terms, theirs.index, {}, &log_position::index);
+  return later != known.terms.begin() && std::prev(later)->term != theirs.term;
+}
+
 hello_check check_identity(const known_members& known, const hello& greeting) {
   auto& them = greeting.self;
   auto& accepted = greeting.record.accepted;
   if (!accepted) return check_empty(known, greeting);
   if (accepted->cluster != known.committed.cluster)
     return refuse(hello_verdict::foreign_cluster,
-                  identity_error::another_cluster(them.peer_address, *accepted), known.newest);
+                  is_read_replica(them.storage)
+                      ? identity_error::replica_of_another_cluster(them, accepted->cluster)
+                      : identity_error::another_cluster(them.peer_address, *accepted),
+                  known.newest);
   // Only one membership can form under a cluster id, and this node knows that it has formed.
   if (!greeting.record.formed) return {hello_verdict::accept, {}, formed_membership{*accepted, {}}};
   if (find_storage(known.newest, them) || find_storage(known.committed, them)) return {};
   // Either this node lags behind the membership that added the sender, or the sender lags behind its removal.
-  if (greeting.listed_at.index && greeting.listed_at <= known.committed_at)
-    return refuse(hello_verdict::removed, identity_error::removed(them, known.committed), known.committed);
-  return {};
+  if (!greeting.listed_at.index) return {};
+  const bool is_removed = greeting.listed_at <= known.committed_at;
+  // A removed read replica erases its data, which it must not do if the voters have lost some of it.
+  if (is_read_replica(them.storage) && (is_removed || known.is_only_voter) &&
+      lacks_entry(known, greeting.listed_at))
+    return refuse_lost_log(known, greeting);
+  if (!is_removed) return {};
+  return refuse(hello_verdict::removed, identity_error::removed(them, known.committed), known.committed);
 }
 
 } // namespace

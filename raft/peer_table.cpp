@@ -49,6 +49,12 @@ void peer_table::log_lost(const node_id& who, incarnation_t process) {
     if (c.greeting && c.greeting->self.id == who) check(c);
 }
 
+bool peer_table::has_read_replica_at(const std::string& address) const {
+  const auto found = connections_.find(address);
+  return found != connections_.end() && found->second.greeting &&
+         is_read_replica(found->second.greeting->self.storage);
+}
+
 void peer_table::tick(std::int64_t now_ms) {
   now_ms_ = now_ms;
   for (auto& [address, c] : connections_)

@@ -97,6 +97,7 @@ public:
 
   /// Whether a member of this cluster is connected at this address.
   bool is_admitted(const std::string& address) const;
+  bool has_read_replica_at(const std::string& address) const;
   /// Addresses to which there should be links.
   std::set<std::string> wanted_addresses() const;
 

@@ -90,6 +90,11 @@ struct progress {
   /// it and ignores its answers.
   bool lost_log = false;
 
+  bool is_read_replica = false;
+  /// A new leader sends a read replica no entries before it has answered. If it then has one of this term,
+  /// the voters have led the term before and forgotten it.
+  bool awaits_first_answer = false;
+
   bool probe_sent = false; ///< the last probe is neither answered nor timed out
   /// Since the last probe was sent or postponed. Separate from ticks_since_sent, so that heartbeats and read
   /// rounds do not delay the repetition of a lost probe.

@@ -64,6 +64,8 @@ void fsm::sync_members(leader_role& role) {
     auto [other, is_new] = role.others.try_emplace(m.id);
     other->second.voter = m.voter;
     if (!is_new) continue;
+    other->second.is_read_replica = is_read_replica(m.storage);
+    other->second.awaits_first_answer = is_read_replica(m.storage) && log_.last_index() < role.first_own;
     other->second.become_probe(log_.last_index() + 1);
     other->second.rounds.goal = log_.last_index();
   }
@@ -113,6 +115,10 @@ known_members fsm::get_known_members() const {
     out.committed = *before;
     out.committed_at = {log_.term(index).value_or(term_t{}), index};
   }
+  out.commit = {log_.term(commit_).value_or(term_t{}), commit_};
+  out.is_only_voter = may_campaign() && is_quorum({self_});
+  for (const auto& run : log_.term_runs())
+    out.terms.push_back({run.term, run.first});
   return out;
 }
 

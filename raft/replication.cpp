@@ -69,7 +69,7 @@ void fsm::send_probe(const leader_role& role, const node_id& to, progress& pr) {
   }
   std::vector<entry> entries;
   // Send no entries to a silent follower: it may never answer.
-  bool silent = pr.ticks_since_contact >= limits_.election_ticks_min;
+  bool silent = pr.ticks_since_contact >= limits_.election_ticks_min || pr.awaits_first_answer;
   if (!silent && pr.next <= log_.last_index() && pr.next >= log_.tail_first())
     entries = log_.slice(pr.next, log_.last_index(), limits_.append_bytes_max);
   pr.probe_sent = true;
@@ -143,7 +143,7 @@ void fsm::send_append(const leader_role& role, const node_id& to, progress& pr, 
 void fsm::push_snapshot(const node_id& to, progress& pr) {
   auto& transfer = pr.transfer;
   // Do not read the disk for a silent follower.
-  if (transfer.state != snapshot_transfer::phase::idle ||
+  if (transfer.state != snapshot_transfer::phase::idle || pr.awaits_first_answer ||
       pr.ticks_since_contact >= limits_.election_ticks_min)
     return;
   // The log no longer continues that snapshot, and sending it would keep its files on this disk.

@@ -22,6 +22,7 @@ struct follower_role {
   index_t acknowledged;         ///< the last entry acknowledged to the leader
   bool answer_due = false;      ///< an append request has to be answered
   std::uint64_t read_round = 0; ///< the newest one received in this term
+  bool is_contradicted = false; ///< This read replica has committed entries that the leader's log lacks.
 };
 
 /// Collects pre-votes for the next term.

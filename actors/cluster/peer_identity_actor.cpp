@@ -67,6 +67,7 @@ bool has_met_a_cluster(const peer_identity_state& s) {
 
 void say_hello(peer_identity_pointer self, const std::string& address, std::uint64_t ping = 0) {
   auto& s = self->state;
+  if (s.awaits_log) return;
   bool joining = (s.options.join && !s.record.bootstrap.accepted) || has_met_a_cluster(s);
   auto listed_at = s.own_identity ? s.own_identity->listed_at() : raft::log_position{};
   send(self, address,
@@ -141,7 +142,9 @@ void stop(peer_identity_pointer self, const raft::stop_reason& reason) {
   case kind::refused: return stop_node(self, exit_code::refused, reason.sentence);
   case kind::foreign_folder:
     return stop_node(self, exit_code::refused,
-                     raft::identity_error::foreign_folder(s.options.data_folder, accepted->cluster));
+                     is_read_replica(s.options.self.storage)
+                         ? raft::identity_error::replica_of_another_cluster(s.options.self, accepted->cluster)
+                         : raft::identity_error::foreign_folder(s.options.data_folder, accepted->cluster));
   case kind::removed:
     // Recorded in the folder, so that the node does not vote if it is started where no other node can refuse
     // it.
@@ -152,7 +155,8 @@ void stop(peer_identity_pointer self, const raft::stop_reason& reason) {
     return;
   case kind::lost_log:
     // Recorded in the folder, because a later leader cannot know that the log is incomplete.
-    accepted = raft::without_storage(reason.members, s.options.self.id);
+    if (raft::find_storage(reason.members, s.options.self)) accepted = reason.members;
+    accepted = raft::without_storage(*accepted, s.options.self.id);
     if (write_record(self))
       stop_node(self, exit_code::storage, raft::identity_error::lost_log(s.options.self, reason.members));
     return;
@@ -206,6 +210,8 @@ void on_peer_handshake(peer_identity_pointer self, const std::string& address,
     want_links(self);
   } else if (auto* refused = std::get_if<raft::hello_refused>(&m)) {
     warn(self, "the node at " + address + " refuses this one: " + refused->sentence);
+    // Its log may be one that the voters have lost.
+    if (s.peers->has_read_replica_at(address)) return;
     auto& listed = s.options.addresses;
     bool meets_own_cluster =
         std::any_of(listed.begin(), listed.end(), [&](auto& a) { return s.peers->is_admitted(a); });
@@ -348,6 +354,7 @@ void advise(peer_identity_pointer self, start_advice::output advice) {
 
 void on_handshake(peer_identity_pointer self, const handshake_received& r) {
   auto& s = self->state;
+  if (s.awaits_log) return; // the other node repeats its hello
   auto* refused = std::get_if<raft::hello_refused>(&r.message);
   if (refused && refused->reason == raft::hello_verdict::accept) return warn(self, refused->sentence);
   // With --form-or-join the new nodes find their way by themselves.
@@ -450,6 +457,7 @@ peer_identity_actor::behavior_type peer_identity_behavior(peer_identity_pointer 
   s.raft = std::move(raft);
   s.supervisor = std::move(supervisor);
   s.advice.emplace(s.options.self, s.options.addresses, s.options.restart);
+  s.awaits_log = is_read_replica(s.options.self.storage) && s.record.bootstrap.formed;
   if (s.record.bootstrap.formed)
     become_formed(self);
   else if (s.record.bootstrap.accepted || !s.options.join)
@@ -476,6 +484,7 @@ peer_identity_actor::behavior_type peer_identity_behavior(peer_identity_pointer 
       [=](const level_in_force& l) { return write_level(self, l.level); },
       [=](const members_known& m) {
         self->state.is_alone = m.known.newest.members.size() == 1;
+        self->state.awaits_log = false;
         on_members(self, m.known);
       },
       [=](const log_lost& l) {

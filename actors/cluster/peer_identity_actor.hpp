@@ -75,6 +75,9 @@ struct peer_identity_state {
   log_pace warnings;
   std::optional<start_advice> advice; ///< It is set at the start.
   bool is_alone = false;              ///< The newest membership in the log has only this node.
+  /// A read replica greets nobody until it knows its last committed entry, which decides whether it may be
+  /// erased.
+  bool awaits_log = false;
 };
 using peer_identity_pointer = peer_identity_actor::stateful_pointer<peer_identity_state>;
 

@@ -24,6 +24,12 @@ bool is_response(const raft::message& m) {
          std::holds_alternative<raft::install_snapshot_response>(m);
 }
 
+bool is_said_by_learners(const raft::message& m) {
+  return std::holds_alternative<raft::append_response>(m) ||
+         std::holds_alternative<raft::install_snapshot_response>(m) ||
+         std::holds_alternative<raft::read_index_request>(m);
+}
+
 } // namespace
 
 /// Hands a request to the part that answers it.
@@ -91,6 +97,8 @@ struct raft_driver::peer_dispatch {
   const peer_input& in;
 
   void operator()(raft::message& consensus) const {
+    // A read replica neither leads nor votes, and what it would say then could stop this node.
+    if (is_read_replica(in.storage) && !is_said_by_learners(consensus)) return;
     if (!is_response(consensus) || to.ctx_.peers.may_vote(in, to.ctx_.core->members()))
       to.ctx_.core->step(in.from, std::move(consensus));
   }

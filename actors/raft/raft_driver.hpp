@@ -113,9 +113,13 @@ private:
   replica_check replicas_{ctx_, [this] { backups_.leader_changed(); }};
   backup_schedule backups_{ctx_, reads_, snapshots_, replicas_};
 
-  /// The entry of the newest membership, and whether it is committed, as last sent to the peer identity
-  /// actor.
-  std::pair<raft::log_position, bool> members_reported_;
+  /// This is what was last sent to the peer identity actor.
+  struct {
+    std::pair<raft::log_position, bool>
+        newest; ///< the entry of the newest membership, and whether it is committed
+    bool needs_commit =
+        true; ///< The leader has changed, and a read replica greets the next with its commit index.
+  } members_reported_;
   node_id last_leader_; ///< with last_term_: as of the last leadership_changed()
   term_t last_term_;
   term_t leader_term_; ///< of the last known leader

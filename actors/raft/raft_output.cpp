@@ -25,10 +25,16 @@ void send_messages(raft_context& ctx, std::vector<raft::envelope>& messages) {
 /// The peer identity actor stops these processes.
 void report_lost_logs(raft_context& ctx, const std::vector<raft::lost_log>& found) {
   for (auto& lost : found) {
-    spdlog::error(
-        "raft: {} acknowledged entries up to {} as durable, and after its restart holds them up to {} at "
-        "most: its disk lost them. It no longer counts towards a majority and must be replaced",
-        lost.member_id.name, lost.acknowledged.value, lost.holds.value);
+    if (lost.is_ahead)
+      spdlog::error(
+          "raft: the read replica {} has committed entries that this log lacks: THE VOTERS HAVE LOST "
+          "WRITES, as when their disks are put back to an earlier state",
+          lost.member_id.name);
+    else
+      spdlog::error(
+          "raft: {} acknowledged entries up to {} as durable, and after its restart holds them up to {} at "
+          "most: its disk lost them. It no longer counts towards a majority and must be replaced",
+          lost.member_id.name, lost.acknowledged.value, lost.holds.value);
     ctx.out.send(log_lost{lost.member_id, ctx.peers.process_of(lost.member_id)});
   }
 }
@@ -91,6 +97,7 @@ void raft_driver::leadership_changed() {
     if (leader_term_) ++leader_changes_;
     leader_term_ = last_term_;
   }
+  members_reported_.needs_commit = true;
   ctx_.leader_since = core.last_index();
   expiry_.leader_changed();
   backups_.leader_changed();
@@ -106,13 +113,15 @@ void raft_driver::report_members() {
   if (!ctx_.formed) return;
   auto at = ctx_.core->members_at();
   bool committed = at.index <= ctx_.core->commit();
-  if (members_reported_ == std::pair{at, committed}) return;
-  members_reported_ = {at, committed};
+  const bool has_changed =
+      std::exchange(members_reported_.newest, {at, committed}) != std::pair{at, committed};
+  if (!std::exchange(members_reported_.needs_commit, false) && !has_changed) return;
   auto known = ctx_.core->get_known_members();
   auto& newest = known.newest.members;
   auto voters = std::count_if(newest.begin(), newest.end(), [](auto& m) { return m.voter; });
-  spdlog::info("members: voters={} learners={} index={} committed={}", voters, newest.size() - voters,
-               at.index.value, committed);
+  if (has_changed)
+    spdlog::info("members: voters={} learners={} index={} committed={}", voters, newest.size() - voters,
+                 at.index.value, committed);
   ctx_.out.send(members_known{std::move(known)});
 }
 

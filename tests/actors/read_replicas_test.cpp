@@ -77,6 +77,17 @@ TEST_F(read_replicas, move) {
   EXPECT_TRUE(has(r1));
 }
 
+TEST_F(read_replicas, swap_their_addresses) {
+  auto r2 = node_of("r2", {read_replica_mark, 2});
+  ASSERT_TRUE(joins(r1) && joins(r2));
+  std::swap(r1.peer_address, r2.peer_address);
+  raft_group::connect(group.at("n1"), r1);
+  raft_group::connect(group.at("n1"), r2);
+  maintain();
+  maintain();
+  EXPECT_TRUE(has(r1) && has(r2));
+}
+
 /// With a read replica, or as a control with a learner that was added by hand.
 class only_learners : public read_replicas, public testing::WithParamInterface<bool> {
 protected:

@@ -1,6 +1,7 @@
 """Read replicas join, leave and return by themselves."""
 
 import shutil
+import subprocess
 
 import pytest
 from support.cluster import Node, Process, program
@@ -72,3 +73,41 @@ def test_a_replica_without_room_stops_and_writes_go_on(make_pair):
         answer = voter.request("PUT", f"/v1/kv/{number}", bytes(1 << 20), {"Content-Type": "application/octet-stream"})
         assert answer.status == 201
     assert replica.process.wait(60) == 2 and "does not fit the memory limit" in replica.process.log()
+
+
+@pytest.mark.parametrize("copied, is_removed", [("with the replica", False), ("with the replica", True), ("before", False)])
+def test_a_replica_keeps_the_writes_that_its_voter_has_lost(make_pair, tmp_path, copied, is_removed):
+    voter, replica = make_pair({"read_replicas": {"allow": True}})
+    if copied == "with the replica":
+        assert finds_a_new_write(replica.start(), "apple")
+    assert voter.terminate() == 0
+    shutil.copytree(voter.data_dir, tmp_path / "copy")
+    voter.start().wait_ready()
+    assert finds_a_new_write(replica if replica.running() else replica.start(), "banana") and replica.terminate() == 0
+    voter.kill()
+    shutil.rmtree(voter.data_dir)
+    (tmp_path / "copy").rename(voter.data_dir)
+    voter.start().wait_ready()
+    for number in range(10 if is_removed else 0):
+        voter.cluster.write(f"later{number}", b"x")
+    if is_removed:
+        must(troupe(voter.cluster, "member", "remove", "r1"))
+    for _ in range(2):
+        assert replica.start().process.wait(30) == 3 and "troupe recover" in replica.process.log()
+    assert voter.ready() and "troupe recover" in voter.process.log()
+    recovered = subprocess.run([program("troupe"), "recover", "--data-dir", replica.data_dir, "--backup", tmp_path / "saved"],
+                               capture_output=True, timeout=60, check=False)
+    assert recovered.returncode == 0, recovered
+    must(troupe(voter.cluster, "restore", str(tmp_path / "saved"), "--missing-only"))
+    assert voter.request("GET", "/v1/kv/banana").body == b"banana"
+    shutil.rmtree(replica.data_dir)
+    assert finds_a_new_write(replica.start(), "cherry")
+
+
+def test_a_replica_of_a_replaced_cluster_says_what_to_do(make_pair):
+    voter, replica = make_pair(SETTINGS)
+    replica.start().wait_ready(60)
+    voter.kill()
+    shutil.rmtree(voter.data_dir)
+    voter.start()
+    wait_until(lambda: "delete its data directory" in replica.process.log(), 30, replica.process.log)

@@ -56,6 +56,8 @@ cluster::cluster(surroundings& around, const scenario& plan) : around_(around), 
   raft_.history.keep_revisions = random.one_in(2) ? 20 : 1'000;
   raft_.unix_ms = [&around] { return around.unix_ms(); };
   raft_.verify_every_ms = 2'000;
+  raft_.allows_read_replicas = plan.replicas != 0;
+  raft_.read_replica_absence_ms = 2'500; // so that some faults outlast it
   if (plan.archives) raft_.backup = {"/target", archive_observer::log_every_ms, std::uint64_t{1} << 30};
   if (plan.tight) {
     raft_.writes_max = 4;
@@ -68,13 +70,16 @@ cluster::cluster(surroundings& around, const scenario& plan) : around_(around), 
   may_forget_ = plan.faults.contains("clock") && random.one_in(2);
   std::vector<std::string> names;
   auto size = random.pick(plan.sizes);
-  for (std::int64_t i = 1; i <= size + plan.joiners; ++i)
+  for (std::int64_t i = 1; i <= size + plan.joiners + plan.replicas; ++i)
     names.push_back("n" + std::to_string(i));
   std::vector<std::string> founders{names.begin(), names.begin() + size};
   const std::size_t members = names.size();
   if (plan.faults.contains("copied_folder")) names.push_back("twin");
-  for (std::size_t i = 0; i < members; ++i)
-    nodes_.push_back(std::make_unique<node>(around_, plan_of(names[i], names, founders)));
+  for (std::size_t i = 0; i < members; ++i) {
+    auto of_node = plan_of(names[i], names, founders);
+    of_node.is_read_replica = std::cmp_greater_equal(i, size + plan.joiners);
+    nodes_.push_back(std::make_unique<node>(around_, std::move(of_node)));
+  }
   if (names.size() > members) copy_ = std::make_unique<node>(around_, plan_of(names.back(), names, founders));
   for (auto i = founders.size(); i < nodes_.size(); ++i)
     nodes_[i]->replace_disk();
@@ -307,6 +312,10 @@ void cluster::ended(node& n, const node::ending& e) {
   } else if (e.code == exit_code::storage && n.disk_damaged) {
     around_.reached(rotten_ == &n ? "bit rot found while running" : "node stopped because of its disk");
     repair(n);
+  } else if (e.code == exit_code::not_yet && n.is_read_replica()) {
+    around_.reached("removed read replica started again");
+    n.kill(crash_mode::process_only);
+    return start_again(n);
   } else if (e.code == exit_code::refused && n.removal_asked && e.why.find("removed") != std::string::npos) {
     around_.reached("removed node stopped");
     if (forgetful_ && forgetful_->who == &n) { // with an empty disk it may take entries again

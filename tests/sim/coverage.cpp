@@ -36,6 +36,8 @@ const std::vector<std::string>& coverage::required() {
       "leadership transferred",
       "linearizable read at the leader",
       "linearizable read at a follower",
+      "linearizable read at a read replica",
+      "removed read replica started again",
       "suffix truncated",
       "started with values on disk",
       "log compacted behind a snapshot",

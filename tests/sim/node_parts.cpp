@@ -166,7 +166,9 @@ raft_workers node::watched(const raft_workers& real) {
         around_.check.violated(*wrong);
     }
     if (auto* reads = as<query_batch>(m); reads && reads->index)
-      around_.reached(leads() ? "linearizable read at the leader" : "linearizable read at a follower");
+      around_.reached(leads()             ? "linearizable read at the leader"
+                      : is_read_replica() ? "linearizable read at a read replica"
+                                          : "linearizable read at a follower");
     if (auto* reads = as<query_batch>(m);
         reads && !reads->index && machine() && machine()->applied() < commit_at_start_)
       around_.check.violated("a stale read: " + name() + " answers before it has replayed its log");

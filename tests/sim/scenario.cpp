@@ -58,6 +58,7 @@ public:
 private:
   static std::int64_t* number_called(scenario& s, const std::string& name) {
     if (name == "joiners") return &s.joiners;
+    if (name == "replicas") return &s.replicas;
     if (name == "storm_ms") return &s.storm_ms;
     if (name == "clients") return &s.clients;
     if (name == "watchers") return &s.watchers;

@@ -16,12 +16,13 @@ struct scenario {
   std::string name;
   std::string about;                  ///< one sentence
   std::vector<std::int64_t> sizes{3}; ///< numbers of nodes; the seed chooses one
-  bool leases = false;      ///< leaders answer reads by lease, and clocks differ no more than that allows
-  std::int64_t joiners = 0; ///< nodes that wait to be added
-  bool searches = false;    ///< the nodes index values and compute vectors
-  bool upgrades = false;    ///< the nodes begin with the previous version
-  bool archives = false;    ///< the nodes make a continuous backup
-  bool tight = false;       ///< the limits on requests in flight are so small that clients reach them
+  bool leases = false;       ///< leaders answer reads by lease, and clocks differ no more than that allows
+  std::int64_t joiners = 0;  ///< nodes that wait to be added
+  std::int64_t replicas = 0; ///< These further nodes are read replicas.
+  bool searches = false;     ///< the nodes index values and compute vectors
+  bool upgrades = false;     ///< the nodes begin with the previous version
+  bool archives = false;     ///< the nodes make a continuous backup
+  bool tight = false;        ///< the limits on requests in flight are so small that clients reach them
   std::int64_t storm_ms = 20'000; ///< how long faults are injected
   std::int64_t clients = 6;
   std::int64_t watchers = 0;

@@ -57,6 +57,8 @@ bool node::start() {
   o.folder = folder();
   o.self = id_;
   o.fresh_storage = storage_id{1 + folders_, number_ + 1};
+  // Only an empty or erased directory takes it, and each of those needs another one.
+  if (is_read_replica()) o.fresh_storage = {read_replica_mark, ++replica_starts_ * 16 + number_};
   o.reserve_bytes = plan_.reserve_bytes;
   o.segment_bytes = plan_.segment_bytes;
   o.tail_bytes = plan_.raft.core.tail_bytes_max;
@@ -86,6 +88,10 @@ bool node::start() {
   commit_seen_ = {};
   receiving_in_ = {};
   disk_full_ = false;
+  if (is_read_replica() && data->identity.storage == o.fresh_storage) {
+    applied_at_stop_ = {};
+    around_.check.forget(name());
+  }
   around_.check.restarted(name(), data->recovered ? &*data->recovered : nullptr);
   check_known_commit(data->recovered ? &*data->recovered : nullptr);
   syncs_seen_ = disk.operations(file_op::sync);

@@ -44,6 +44,7 @@ struct node_plan {
   std::string name;
   std::vector<std::string> names;    ///< of all nodes of the history
   std::vector<std::string> founders; ///< the nodes that form the cluster
+  bool is_read_replica = false;
   std::uint64_t reserve_bytes = 0;
   raft_options raft; ///< without self, incarnation and seed
   storage_options storage;
@@ -97,6 +98,7 @@ public:
   /// Gives the node an empty disk with a folder restored from this snapshot file; it begins a cluster of its
   /// own. Precondition: it does not run.
   result<recovered_folder> restore(const std::string& file, const std::string& content);
+  bool is_read_replica() const { return plan_.is_read_replica; }
   bool joins() const { return joins_; }
   std::string folder() const { return folders_ == 0 ? "/data" : "/data" + std::to_string(folders_); }
 
@@ -196,6 +198,7 @@ private:
 
   std::int64_t ahead_ms_ = 0; ///< the sum of its clock's jumps
   std::uint64_t folders_ = 0;
+  std::uint64_t replica_starts_ = 0;
   bool joins_ = false; ///< waits to be added, because its folder is empty
   std::uint64_t ticks_ = 0;
   std::int64_t slow_ms_ = 0;

@@ -96,6 +96,26 @@ TEST(snapshot_policy, the_log_keeps_what_followers_need) {
   EXPECT_EQ(p.first_kept(s, true, false), index_t{1'500});
 }
 
+TEST(snapshot_policy, with_values_on_disk_the_log_for_an_absent_follower_is_as_long_as_the_values) {
+  snapshot_policy p{small};
+  p.set_value_bytes(5'500);
+  for (std::uint64_t index = 1'000; index <= 10'000; index += 1'000) {
+    p.log_grew(index_t{index}, 1'000);
+    p.begun();
+    p.written(at(index), 1);
+  }
+  const auto first_for = [&](std::uint64_t match, bool has_space = true) {
+    raft::status s;
+    s.followers = {follower(match + 1, 6)};
+    s.followers.back().match = index_t{match};
+    return p.first_kept(s, has_space, false).value;
+  };
+  EXPECT_EQ(first_for(5'200), 5'201U);
+  EXPECT_EQ(first_for(4'200), 9'001U) << "it needs a snapshot anyway";
+  EXPECT_EQ(first_for(0), 5'001U) << "a new leader does not know what it has";
+  EXPECT_EQ(first_for(5'200, false), 10'001U);
+}
+
 TEST(snapshot_policy, the_disk_comes_before_followers) {
   snapshot_policy p{small};
   p.written(at(2'000), 1);

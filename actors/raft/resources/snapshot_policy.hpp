@@ -34,6 +34,7 @@ public:
     log_bytes_ = log_bytes_at_begin_ = 0;
     small_from_ = small_from_at_begin_ = newest.index + 1;
     marks_.clear();
+    earlier_.assign(1, {all_bytes_, newest.index});
   }
   /// The log has `bytes` more, up to the entry `last`.
   void log_grew(index_t last, std::uint64_t bytes) {
@@ -64,13 +65,24 @@ public:
     newest_ = newest;
     bytes_ = bytes;
     log_bytes_ -= std::exchange(log_bytes_at_begin_, 0);
+    if (all_bytes_ - log_bytes_ > earlier_.back().first + limits_.log_bytes / 64)
+      earlier_.emplace_back(all_bytes_ - log_bytes_, newest.index);
+    forget_earlier();
     small_from_ = std::min(small_from_at_begin_, newest.index + 1);
+  }
+
+  /// Tells how many bytes a follower gets with a snapshot beyond those of its file, which are the values on
+  /// disk. Up to that length the log is the cheaper way for it to catch up.
+  void set_value_bytes(std::uint64_t bytes) {
+    value_bytes_ = bytes;
+    forget_earlier();
   }
 
   /// The first entry to be kept in the log. A leader keeps the entries that its followers need, so that one
   /// that installs a snapshot can continue from the log. For a follower that is away it keeps only the log
-  /// after the second newest snapshot. `has_space`: the disk has space for these entries and the next
-  /// snapshot. Without it, followers that lack entries are sent the newest snapshot.
+  /// after the second newest snapshot, or as much as the values on disk. `has_space`: the disk has space for
+  /// these entries and the next snapshot. Without it, followers that lack entries are sent the newest
+  /// snapshot.
   index_t first_kept(const raft::status& s, bool has_space, bool disk_full) const {
     if (disk_full) return newest_.index + 1;
     auto first = newest_.index - std::min(limits_.keep_entries, newest_.index.value) + 1;
@@ -78,7 +90,11 @@ public:
     if (!has_space) return first;
     for (auto& f : s.followers) {
       bool away = f.ticks_since_contact > limits_.heard_ticks_max;
-      first = std::min(first, away ? std::max(f.needs, before_ + 1) : f.needs);
+      // A new leader does not know what a silent follower has.
+      const auto [bytes_before, reach] = earlier_.front();
+      const bool may_catch_up = all_bytes_ - bytes_before < value_bytes_ && (f.needs > reach || !f.match);
+      const auto after = may_catch_up ? std::min(reach, before_) : before_;
+      first = std::min(first, away ? std::max(f.needs, after + 1) : f.needs);
     }
     return first;
   }
@@ -93,6 +109,11 @@ private:
     return static_cast<double>(of) / static_cast<double>(std::max<std::uint64_t>(limit, 1));
   }
 
+  void forget_earlier() {
+    while (earlier_.size() > 1 && earlier_.front().first + value_bytes_ < all_bytes_)
+      earlier_.pop_front();
+  }
+
   snapshot_limits limits_;
   snapshot_meta newest_;
   index_t before_; ///< the snapshot before the newest
@@ -104,6 +125,9 @@ private:
   index_t small_from_at_begin_;
   std::uint64_t all_bytes_ = 0;                         ///< of all entries that were ever in the log
   std::deque<std::pair<std::uint64_t, index_t>> marks_; ///< all_bytes_ at entries of the last quarter
+  std::uint64_t value_bytes_ = 0;
+  /// These are all_bytes_ and the index at each snapshot within the last value_bytes_ of the log.
+  std::deque<std::pair<std::uint64_t, index_t>> earlier_{{0, index_t{}}};
 };
 
 } // namespace troupe

@@ -152,6 +152,8 @@ index_t snapshot_schedule::first_for_archive(bool has_space) const {
 void snapshot_schedule::compact_log(bool is_new_snapshot) {
   // While the newest snapshot is damaged, a start needs the one before it and the log from there on.
   if (!newest().index || received_ || newest_is_damaged_) return;
+  if (const auto& values = ctx_.options.memory->values; values && newest_is_sparse_)
+    policy_.set_value_bytes(values->usage().logical_bytes);
   auto s = ctx_.core->get_status();
   // Beyond this, a snapshot brings a read replica further than the log would.
   if (ctx_.log.bytes > policy_.usual_log_bytes() + ctx_.facts.logical_bytes)

@@ -82,6 +82,7 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
                    o.cluster = p->cluster;
                    o.values = p->data.values;
                    o.readers = std::move(p->readers);
+                   o.memory = p->memory;
                    p->workers.storage =
                        o.values ? p->system->spawn<caf::detached>(storage_behavior, p->data.state, o)
                                 : spawn_apart_if_cores(*p, storage_behavior, p->data.state, o);

@@ -219,8 +219,7 @@ struct state_released {};
 /// An answer that still has handles.
 struct cold_read {
   answer_sink_actor sink;
-  std::uint64_t id = 0;
-  query_result found;
+  answer found; ///< Its body is a query_result, or the command_result of a transaction that only reads.
   std::shared_ptr<const void> ticket; ///< its copies count the reads that wait for one reader
 };
 // From storage.

@@ -7,6 +7,7 @@
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
 #include "storage/state/permissions.hpp"
+#include "storage/state/result_values.hpp"
 #include "values/value_cache.hpp"
 
 #include <spdlog/spdlog.h>
@@ -26,10 +27,24 @@ void deny(storage_state& s, const routed_query& q, refusal why) {
   s.answers.refuse(q.sink, q.id, std::move(why));
 }
 
-void answer_transaction(storage_state& s, const routed_query& q) {
+void pass_to_reader(storage_pointer self, const routed_query& q, answer found) {
+  auto& s = self->state;
+  const auto& reader = *std::ranges::min_element(s.options.readers, {}, &value_reader::waiting);
+  if (reader.waiting() > value_reader::waiting_max) return s.answers.refuse(q.sink, q.id, overloaded());
+  self->send(reader.actor, cold_read{q.sink, std::move(found), reader.ticket});
+}
+
+void answer_transaction(storage_pointer self, const routed_query& q) {
+  auto& s = self->state;
   const auto& access = s.machine->access();
   if (auto why = authorize(access, q.caller, *q.read_only)) return deny(s, q, *std::move(why));
-  s.answers.add(q.sink, answer{q.id, s.machine->read(*q.read_only, *access.rights_of(q.caller))});
+  auto found = s.machine->read(*q.read_only, *access.rights_of(q.caller));
+  bool is_loaded = true;
+  if (auto* values = s.options.values.get())
+    storage::for_each_value(found,
+                            [&](blob& value) { is_loaded = is_loaded && values->load_if_cached(value); });
+  if (is_loaded) return s.answers.add(q.sink, answer{q.id, std::move(found)});
+  pass_to_reader(self, q, answer{q.id, std::move(found)});
 }
 
 void answer_with_values(storage_pointer self, const routed_query& q, query_result&& found) {
@@ -37,9 +52,7 @@ void answer_with_values(storage_pointer self, const routed_query& q, query_resul
   auto* values = s.options.values.get();
   if (!values || all_values(found, [values](blob& value) { return values->load_if_cached(value); }))
     return s.answers.add(q.sink, answer{q.id, std::move(found)});
-  const auto& reader = *std::ranges::min_element(s.options.readers, {}, &value_reader::waiting);
-  if (reader.waiting() > value_reader::waiting_max) return s.answers.refuse(q.sink, q.id, overloaded());
-  self->send(reader.actor, cold_read{q.sink, q.id, std::move(found), reader.ticket});
+  pass_to_reader(self, q, answer{q.id, std::move(found)});
 }
 
 void answer_leases(storage_pointer self, const routed_query& q) {
@@ -61,7 +74,7 @@ void go_on_counting(storage_pointer self) {
 
 /// A read that is counted in steps comes here again with its total, so its permission is checked again.
 void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64_t> counted = {}) try {
-  if (q.read_only) return answer_transaction(self->state, q);
+  if (q.read_only) return answer_transaction(self, q);
   auto& s = self->state;
   const auto& access = s.machine->access();
   if (auto why = authorize(access, q.caller, q.request)) return deny(s, q, *std::move(why));
@@ -208,8 +221,9 @@ void apply(storage_pointer self, const apply_batch& batch) {
     if (s.options.values) static_cast<void>(s.options.values->relieve());
     // A repeated proposal was answered when it was first applied.
     bool mine = e.from.number != 0 && e.from.incarnation == s.options.incarnation;
-    if (mine && result.code != outcome::repeated)
-      notice.results.emplace_back(e.from.number, std::move(result));
+    if (!mine || result.code == outcome::repeated) continue;
+    if (s.options.values) load_values_of_write(*s.options.memory, result);
+    notice.results.emplace_back(e.from.number, std::move(result));
   }
   s.options.cluster->set_term(s.machine->applied_term());
   notice.done = batch.entries.back().index;

@@ -40,6 +40,7 @@ struct storage_options {
   std::function<void()> started = [] {};    ///< called on the actor's thread
   std::shared_ptr<value_cache> values = {}; ///< of the state; null: all are in memory
   std::vector<value_reader> readers = {};   ///< at least one if there are `values`
+  std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
 };
 
 struct storage_state {
@@ -74,7 +75,7 @@ struct storage_state {
   std::int64_t log_time_ms = 0;                       ///< as raft last said
   event_reader events;                                ///< requests of the watch hub
   bool prepare_sent = false;
-  std::optional<waiting_changes> changes; ///< the waiting request of the indexer
+  std::optional<waiting_changes> changes;         ///< the waiting request of the indexer
   std::map<std::string, waiting_pending> pending; ///< the waiting request of each embedder, by its alias
   bool stopped = false; ///< an entry of a later version was reached; nothing after it may be applied
   std::uint64_t last_read_view = 0;

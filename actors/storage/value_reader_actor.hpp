@@ -24,6 +24,10 @@ bool all_values(query_result& found, Test test) {
          std::ranges::all_of(found.vectors, test, &item_vectors::vectors);
 }
 
+/// Loads the values in the result of a write on the calling thread. An applied write cannot be refused, so
+/// its results are truncated if they do not fit the memory limit, or cannot be read.
+void load_values_of_write(node_memory& memory, command_result& applied);
+
 value_reader_actor::behavior_type value_reader_behavior(value_reader_actor::pointer self,
                                                         std::shared_ptr<node_memory> memory);
 

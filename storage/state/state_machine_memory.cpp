@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "command/codec.hpp"
 #include "command/limits.hpp"
+#include "storage/state/result_values.hpp"
 
 #include <algorithm>
 
@@ -26,8 +27,14 @@ std::size_t bytes_of_number(const command_result& r) {
 blob remember(const command_result& r, std::size_t bytes_left) {
   const auto small = limits::small_result_bytes + bytes_of_number(r);
   const auto allowed = std::max(small, bytes_left);
-  if (encoded_size(r) <= std::min(limits::remembered_result_bytes_max, allowed))
-    return blob{encode_result(r)};
+  const auto bytes_max = std::min(limits::remembered_result_bytes_max, allowed);
+  const auto on_disk = bytes_on_disk(r);
+  if (on_disk == 0 && encoded_size(r) <= bytes_max) return blob{encode_result(r)};
+  if (on_disk != 0 && on_disk <= bytes_max) {
+    auto loaded = r;
+    for_each_value(loaded, [](blob& value) { value = value.loaded(); });
+    return remember(loaded, bytes_left);
+  }
   command_result without = {.code = r.code,
                             .replayed = r.replayed,
                             .truncated = r.truncated || !r.results.empty(),

@@ -107,8 +107,7 @@ std::optional<key_value> write_transaction::value_for_result(std::string_view ke
     if (rich_) refuse(outcome::result_too_large);
     return std::nullopt;
   }
-  auto value = as_key_value(key, *v, false);
-  if (with_value) value.value = v->value.loaded();
+  auto value = as_key_value(key, *v, with_value);
   // Results are remembered, so they are part of the replicated state.
   if (state_.level < levels::rich_transactions) value.lease = {};
   return value;

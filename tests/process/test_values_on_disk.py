@@ -103,7 +103,7 @@ def test_the_first_line_of_the_log_has_the_quota_of_the_disk(node):
     wait_until(lambda: node.status()["memory"]["quota_bytes"] == quota, 30, "it counts")
 
 
-@pytest.mark.parametrize("work", ["replay", "ranges", "etcd"])
+@pytest.mark.parametrize("work", ["replay", "ranges", "transactions", "writing transactions", "etcd"])
 def test_more_data_than_memory_is_read_within_the_limit(make_cluster, work):
     settings = {"storage": {"values": "disk"}, "limits": {"memory_limit_bytes": "160MiB"}}
     node = make_cluster(size=1, settings=settings, etcd=True).start().nodes[0]
@@ -115,6 +115,15 @@ def test_more_data_than_memory_is_read_within_the_limit(make_cluster, work):
     elif work == "ranges":
         with ThreadPoolExecutor(64) as pool:
             answers = set(pool.map(lambda n: node.request("GET", f"/v1/kv?start=big{n}", timeout=60).status, range(64)))
+        assert 200 in answers and answers <= {200, 429, 503}
+    elif work.endswith("transactions"):
+        def read_ten(first):
+            operations = [{"get": {"key": f"big{first * 3 + n}"}} for n in range(10)]
+            operations += [{"put": {"key": "small", "value": 1}}] if work.startswith("writing") else []
+            return node.request("POST", "/v1/txn", json.dumps({"success": operations}), JSON, timeout=60).status
+
+        with ThreadPoolExecutor(64) as pool:
+            answers = set(pool.map(read_ten, range(64)))
         assert 200 in answers and answers <= {200, 429, 503}
     else:
         done = subprocess.run(["etcdctl", "--endpoints", node.etcd_address, "--command-timeout=60s", "get", "--prefix",

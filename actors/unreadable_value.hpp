@@ -19,12 +19,15 @@ inline refusal refusal_for(const unreadable_value& why) {
 
 /// Anything else stops the node.
 inline void stop_at_unreadable_value(caf::scheduled_actor& self, const supervisor_actor& supervisor) {
+  static constexpr std::string_view advice = ". Replace this node; if no majority is left without it, "
+                                             "`troupe recover` names the lost keys and saves the "
+                                             "others (docs/operate/values-on-disk.md)";
   self.set_exception_handler(
       [supervisor](caf::scheduled_actor* actor, std::exception_ptr& thrown) -> caf::error {
         try {
           std::rethrow_exception(thrown);
         } catch (const unreadable_value& why) {
-          caf::anon_send(supervisor, fatal_failure{exit_code::storage, why.what()});
+          caf::anon_send(supervisor, fatal_failure{exit_code::storage, why.what() + std::string{advice}});
           return caf::sec::runtime_error;
         } catch (...) {
           return caf::scheduled_actor::default_exception_handler(actor, thrown);

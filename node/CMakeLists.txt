@@ -1,11 +1,12 @@
 # Apart from the rest, because tests start nodes from a folder without gateway and middleman.
-set(data_sources liveness.cpp open_data.cpp open_values.cpp process_stats.cpp recover.cpp scratch_files.cpp)
+set(data_sources liveness.cpp open_data.cpp open_values.cpp process_stats.cpp recover.cpp salvage.cpp
+  scratch_files.cpp)
 troupe_library(node_data SOURCES ${data_sources} PRECOMPILED caf LINKS troupe::actors troupe::config)
 if(TROUPE_DELIBERATE_BUGS)
   return() # no server with bugs in it, whatever is asked for
 endif()
 
-set(recover_sources reachable_members.cpp recover_main.cpp)
+set(recover_sources reachable_members.cpp recover_main.cpp recover_report.cpp)
 file(GLOB server_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
 list(REMOVE_ITEM server_sources ${data_sources} ${recover_sources} main.cpp)
 troupe_library(node SOURCES ${server_sources} PRECOMPILED caf

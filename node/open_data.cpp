@@ -191,7 +191,9 @@ result<void> load_state(file_system& files, const open_data_options& options, op
     data.notes += "damaged snapshot " + d.path + " skipped: " + d.why.detail + "; ";
   data.newest_snapshot = search->newest_good;
   if (auto opened = open_values(files, options, data); !opened) return opened;
-  const auto values = data.values ? data.values : options.spilled;
+  auto values = options.spilled;
+  if (data.values) values = data.values;
+  if (data.salvaged) values = data.salvaged;
   auto loaded = data.newest_snapshot
                     ? storage::load_snapshot(files, data.newest_snapshot->path, options.known_level, values)
                     : storage::state_machine{options.known_level, values};
@@ -262,6 +264,10 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     if (why.code == errc::disk_full && out.values)
       why.detail +=
           "; the values need space for a second copy: add space, or undo a change of [storage] values";
+    if (is_disk_in_doubt(why) && out.newest_snapshot && out.newest_snapshot->is_sparse && !out.salvaged)
+      why.detail +=
+          ". Nothing was changed. Replace this node; if no majority is left without it, `troupe recover` "
+          "saves what can be read (docs/operate/values-on-disk.md)";
     return start_failure(why);
   }
 
@@ -276,7 +282,7 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
   const auto wal_options = options_of_log(out, options, snapshot);
   storage::recovered_log found;
   auto log = storage::wal::open(files, wal_options, found);
-  if (!log && options.also_lost_log && out.values && log.error().code == errc::corrupt)
+  if (!log && out.salvaged && log.error().code == errc::corrupt)
     log = replace_log(files, wal_options, found, log.error());
   if (!log && out.record.log_started) {
     auto empty = is_empty(files, wal_options.folder);

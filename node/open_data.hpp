@@ -13,6 +13,7 @@
 #include "storage/log/wal.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 #include "storage/state/state_machine.hpp"
+#include "values/salvaged_values.hpp"
 #include "values/value_cache.hpp"
 
 #include <cstdint>
@@ -58,6 +59,8 @@ struct opened_data {
   std::string missing = {};            ///< with also_lost_log: where the log is damaged and what it has lost
   replica_state replica = replica_state::agrees; ///< by the last comparison
   std::shared_ptr<value_cache> values = {};      ///< null: all are in memory
+  std::shared_ptr<salvaged_values> salvaged =
+      {}; ///< With also_lost_log, it has the values of a sparse snapshot.
 };
 
 /// Name of the marker file in a folder that `troupe recover` has not finished (node/recover.hpp).

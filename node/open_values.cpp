@@ -51,19 +51,24 @@ result<void> open_values(file_system& files, const open_data_options& options, o
   const bool is_sparse = newest && newest->is_sparse;
   if (!options.values_on_disk && !is_sparse) return {};
   const auto directory = data.folder.value_folder();
+  if (options.also_lost_log) {
+    data.salvaged = std::make_shared<salvaged_values>(directory);
+    return {};
+  }
   if (auto made = files.make_folder(directory); !made) return made;
   if (auto synced = files.sync_folder(data.folder.path()); !synced) return synced;
-  // The snapshot brings all values again. A damaged newer one might be put back, and would need these.
-  if (newest && !is_sparse && data.notes.empty())
-    if (auto removed = remove_store(files, directory); !removed) return removed;
-  auto store = options.open_store(directory, options.values_on_disk ? store_access::read_write
-                                                                    : store_access::read_only);
+  // Without a sparse snapshot all values come again. A damaged newer one might be put back, and would need
+  // these.
+  const auto access = !options.values_on_disk            ? store_access::read_only
+                      : !is_sparse && data.notes.empty() ? store_access::replace
+                                                         : store_access::read_write;
+  auto store = options.open_store(directory, access);
   if (!store) return store.error();
   data.values = std::make_shared<value_cache>(
       *std::move(store),
       options.values_on_disk.value_or(value_cache_options{.unwritten_bytes_max = UINT64_MAX}));
   auto begun = data.values->begin_restore(is_sparse ? std::optional{newest->meta.index} : std::nullopt);
-  if (!begun || options.values_on_disk || options.also_lost_log) return begun;
+  if (!begun || options.values_on_disk) return begun;
   const auto complete = write_complete_snapshot(files, options, data);
   if (!complete) return complete.error();
   newest = *complete;
@@ -74,8 +79,9 @@ result<void> open_values(file_system& files, const open_data_options& options, o
 result<void> remove_unused_values(file_system& files, const open_data_options& options,
                                   const opened_data& data) {
   if (options.also_lost_log) return {};
-  return data.values ? keep_only_newest_snapshot(files, data)
-                     : remove_store(files, data.folder.value_folder());
+  if (!data.values) return remove_store(files, data.folder.value_folder());
+  if (auto removed = keep_only_newest_snapshot(files, data); !removed) return removed;
+  return data.values->allow_writes();
 }
 
 } // namespace troupe

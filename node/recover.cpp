@@ -72,9 +72,15 @@ result<opened_data> open_for_reading(const surveyed_folder& f) {
   return std::move(std::get<opened_data>(opened));
 }
 
-/// Applies the whole log to the state, including entries that may not have been committed.
-result<void> apply_all(const surveyed_folder& f, opened_data& data) {
+/// Applies the whole log to the state, including entries that may not have been committed. Keys whose values
+/// on disk are lost are removed then.
+result<value_losses> apply_all(const surveyed_folder& f, opened_data& data) {
   auto& state = *data.state;
+  std::optional<value_salvage> salvage;
+  if (data.salvaged)
+    if (auto checked = salvage.emplace(state, *data.salvaged).check_start(data.folder.value_folder());
+        !checked)
+      return checked.error();
   storage::log_reader log{*f.files, data.log->map(), record_bytes_max};
   while (state.applied() < f.last) {
     auto entries = log.read(state.applied() + 1, f.last, read_bytes);
@@ -84,13 +90,16 @@ result<void> apply_all(const surveyed_folder& f, opened_data& data) {
         return error{errc::foreign,
                      f.path + ": entry " + std::to_string(e.index.value) +
                          " of the log was written by a later version; use that one's troupe-recover"};
-      state.apply(e);
+      if (salvage)
+        salvage->apply(e);
+      else
+        state.apply(e);
     }
     while (state.compact_some(1'000)) {
     }
-    if (auto relieved = state.relieve_values(); !relieved) return relieved;
+    if (auto relieved = state.relieve_values(); !relieved) return relieved.error();
   }
-  return {};
+  return salvage ? salvage->finish() : value_losses{};
 }
 
 /// Prepares the output folder: removes the files of an interrupted recovery, and refuses a folder that
@@ -116,13 +125,16 @@ result<void> make_empty(file_system& files, const storage::data_folder& folder) 
   return {};
 }
 
+/// `name` is that of a backup. Without it the file gets the usual name of a snapshot.
 result<snapshot_meta> write_snapshot(file_system& files, const std::string& folder,
-                                     storage::state_machine& state, const storage::renumbering& numbers) {
+                                     storage::state_machine& state, const storage::renumbering& numbers,
+                                     const std::string& name = {}) {
   if (auto made = files.make_folder(folder); !made) return made.error();
   auto view = open_read_view(state, 0);
   if (!view) return error{errc::unavailable, "the state has too many read views"};
   view->renumber(numbers);
-  auto writer = storage::snapshot_writer::begin(files, folder, view->meta());
+  auto writer = name.empty() ? storage::snapshot_writer::begin(files, folder, view->meta())
+                             : storage::snapshot_writer::begin_backup(files, folder, name, view->meta());
   if (!writer) return writer.error();
   while (!view->done())
     if (auto added = writer->append(view->next_chunk()); !added) return added.error();
@@ -155,6 +167,8 @@ std::string audit_line(const surveyed_folder& from, const recovery_plan& plan) {
          " old_storage=" + from.storage.to_string() + " old_members=" + names_of(from.members()) +
          " lost_members=" + (lost.empty() ? "none" : lost) + " last_index=" + number(from.last.value) +
          " last_term=" + number(from.last_term.value) + (from.missing.empty() ? "" : " log_damaged=yes") +
+         (from.losses.keys.empty() ? "" : " lost_keys=" + number(from.losses.keys.size())) +
+         (from.losses.vectors.empty() ? "" : " lost_vectors=" + number(from.losses.vectors.size())) +
          " writes_may_be_lost=yes";
 }
 
@@ -293,13 +307,18 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder,
     out.notes += "ITS DATA DIFFERS FROM THAT OF THE MAJORITY; prefer another directory. ";
   else if (opened->replica == replica_state::differs)
     out.notes += "Its data has differed from that of another node, and no majority has said which is right. ";
+  if (!opened->salvaged) return out;
+  auto losses = apply_all(out, *opened);
+  if (!losses) return losses.error();
+  out.losses = *std::move(losses);
   return out;
 }
 
 result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders) {
   const auto rank = [](const surveyed_folder& f) {
     const auto* self = f.members().find(f.node);
-    return std::tuple{f.last_term, f.last, self && self->voter};
+    const auto losses = f.losses.keys.size() + f.losses.vectors.size();
+    return std::tuple{f.last_term, f.last, SIZE_MAX - losses, self && self->voter};
   };
   recovery_plan plan;
   for (std::size_t i = 0; i < folders.size(); ++i) {
@@ -320,19 +339,19 @@ result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders)
     return std::any_of(folders.begin(), folders.end(),
                        [&](auto& f) { return f.node == m.id && f.storage == m.storage; });
   };
-  auto starts = [&](const member& m) {
-    return std::any_of(folders.begin(), folders.end(),
-                       [&](auto& f) { return f.node == m.id && f.storage == m.storage && !f.lost_log; });
+  const auto whole_log_of = [&](const member& m) {
+    const auto found = std::ranges::find_if(
+        folders, [&](auto& f) { return f.node == m.id && f.storage == m.storage && !f.lost_log; });
+    return found == folders.end() ? nullptr : &*found;
   };
   auto& best = folders[plan.chosen];
-  for (auto& members : best.memberships) {
-    plan.voters = 0;
-    plan.voters_found = 0;
-    for (auto& m : members.members) {
-      if (!m.voter) continue;
-      ++plan.voters;
-      plan.voters_found += starts(m);
-    }
+  plan.has_all_logs = true;
+  for (auto& m : best.members().members) {
+    if (!m.voter) continue;
+    const auto* found = whole_log_of(m);
+    ++plan.voters;
+    plan.voters_found += found && !found->losses.any();
+    plan.has_all_logs = plan.has_all_logs && found;
   }
   for (auto& m : best.members().members)
     if (!given(m)) plan.lost.push_back(m.id);
@@ -356,6 +375,25 @@ result<recovered_folder> rebuild(file_system& files, const std::vector<surveyed_
   const initial_state begin{*data->state, certain, std::max(from.state.term, from.last_term) + 1,
                             *from.members().find(from.node)};
   return build(files, begin, order, *earlier, audit_line(from, plan));
+}
+
+result<recovered_folder> save_as_backup(file_system& files, const surveyed_folder& from,
+                                        const recovery_order& order) {
+  const auto exists = files.exists(order.output);
+  if (!exists) return exists.error();
+  if (*exists) return error{errc::invalid_argument, order.output + " exists; choose another name"};
+  auto data = open_for_reading(from);
+  if (!data) return data.error();
+  auto& state = *data->state;
+  const auto certain = state.revision();
+  if (auto applied = apply_all(from, *data); !applied) return applied.error();
+  const auto first = first_number_after(state, order.above);
+  if (!first) return first.error();
+  const storage::renumbering numbers{index_t{*first}, revision_t{*first}, certain};
+  const auto written = write_snapshot(files, storage::folder_above(order.output), state, numbers,
+                                      order.output.substr(order.output.rfind('/') + 1));
+  if (!written) return written.error();
+  return recovered_folder{numbers.index, written->term, numbers.revision, state.keys()};
 }
 
 result<membership> members_in(file_system& files, const std::string& snapshot) {

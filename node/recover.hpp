@@ -8,6 +8,7 @@
 
 #include "base/entry.hpp"
 #include "base/file.hpp"
+#include "node/salvage.hpp"
 #include "node/scratch_files.hpp"
 #include "storage/state/state_machine.hpp"
 
@@ -45,13 +46,14 @@ struct surveyed_folder {
                          ///< may have more
   std::string notes;     ///< what a node would truncate or repair at its start; empty: the log is clean
   std::string missing;   ///< where the end of the log is damaged, and what it has lost; empty: nothing
+  value_losses losses;
 
   const membership& members() const { return memberships.back(); }
 };
 
-/// Locks and reads one folder. errc::locked: a process is using it. errc::corrupt: damaged before the newest
-/// segment of the log, so that no consistent state is left. errc::foreign, errc::not_found: not the folder of
-/// a node that has been in a cluster.
+/// Locks and reads one folder, with all its values on disk. errc::locked: a process is using it.
+/// errc::corrupt: damaged before the newest segment of the log, so that no consistent state is left.
+/// errc::foreign, errc::not_found: not the folder of a node that has been in a cluster.
 result<surveyed_folder> survey(file_system& files, const std::string& folder,
                                std::shared_ptr<value_pool> spilled = {});
 
@@ -62,6 +64,7 @@ struct recovery_plan {
   std::size_t voters = 0; ///< number of voters in the newest membership of that log
   std::size_t voters_found = 0;
   std::vector<node_id> lost; ///< members whose folders were not given
+  bool has_all_logs = false; ///< The whole log of every voter was given.
 };
 
 /// errc::invalid_argument, with an explanation, when the folders belong to different clusters, when two
@@ -92,6 +95,11 @@ struct recovered_folder {
 /// anything else.
 result<recovered_folder> rebuild(file_system& files, const std::vector<surveyed_folder>& folders,
                                  const recovery_plan& plan, const recovery_order& order);
+
+/// Writes the state that rebuild() would give a new cluster as a backup, to the file order.output. It fails
+/// with errc::invalid_argument if that exists.
+result<recovered_folder> save_as_backup(file_system& files, const surveyed_folder& from,
+                                        const recovery_order& order);
 
 /// Reads the members of the cluster from a snapshot file. errc::corrupt, with the name of the file, when it
 /// cannot be read.

@@ -6,7 +6,7 @@
 #include "base/utc_text.hpp"
 #include "config/member.hpp"
 #include "node/reachable_members.hpp"
-#include "node/recover.hpp"
+#include "node/recover_report.hpp"
 #include "program/backup_options.hpp"
 #include "program/spilled_values.hpp"
 
@@ -36,6 +36,7 @@ struct common_arguments {
 struct arguments : common_arguments {
   std::vector<std::string> folders;
   std::string confirmed;
+  std::string backup;
 };
 
 constexpr int done = 0;
@@ -61,39 +62,6 @@ std::string user_and_host() {
   std::string user = before_sudo ? before_sudo : entry ? entry->pw_name : std::to_string(::getuid());
   utsname machine{};
   return user + "@" + (::uname(&machine) == 0 ? machine.nodename : "unknown");
-}
-
-void show(const surveyed_folder& f) {
-  std::printf("%s\n", f.path.c_str());
-  std::printf("  node      %s, storage %s\n", f.node.name.c_str(), f.storage.to_string().c_str());
-  std::printf("  cluster   %s\n", f.members().cluster.to_string().c_str());
-  std::printf("  log       %llu..%llu, last of term %llu; term %llu; snapshot at %llu\n",
-              static_cast<unsigned long long>(f.first.value), static_cast<unsigned long long>(f.last.value),
-              static_cast<unsigned long long>(f.last_term.value),
-              static_cast<unsigned long long>(f.state.term.value),
-              static_cast<unsigned long long>(f.snapshot.index.value));
-  std::printf(
-      "  committed up to %llu for certain; what is behind it may be or not, the log alone does not say\n",
-      static_cast<unsigned long long>(f.commit.value));
-  std::string members;
-  for (auto& m : f.members().members)
-    members += (members.empty() ? "" : ", ") + m.id.name + (m.voter ? "" : " (learner)");
-  std::printf("  members   %s\n", members.c_str());
-  if (!f.missing.empty()) std::printf("  DAMAGED   %s\n", f.missing.c_str());
-  if (f.missing.empty() || !f.notes.empty())
-    std::printf("  state     %s\n", f.notes.empty() ? "clean" : f.notes.c_str());
-}
-
-void show(const recovery_plan& plan, const surveyed_folder& best) {
-  std::printf("\n%zu of %zu voters are here; a majority is %zu.\n", plan.voters_found, plan.voters,
-              plan.voters / 2 + 1);
-  std::printf("The most complete log is that of %s in %s.\n", best.node.name.c_str(), best.path.c_str());
-  if (!best.missing.empty())
-    std::printf("WRITES ARE MISSING: its end is damaged, and a new cluster gets the entries up to %llu.\n",
-                static_cast<unsigned long long>(best.last.value));
-  std::printf(
-      "WRITES MAY BE LOST: what was acknowledged by the lost nodes alone is in none of these logs, and\n"
-      "nobody can tell what that was. Writes whose answer was an error or never came may appear.\n");
 }
 
 recovery_order order_for(const common_arguments& given) {
@@ -136,6 +104,16 @@ result<void> check_stopped(const std::vector<member>& old, const common_argument
                    "cannot happen, or other processes use these addresses, add --ignore-running"};
 }
 
+int save_backup(const surveyed_folder& from, const arguments& given) {
+  const auto order = order_for({given.backup, given.above});
+  const auto saved = save_as_backup(real_file_system(), from, order);
+  std::fflush(stdout);
+  if (!saved) return report(saved.error());
+  std::printf("\n%s is a backup of %llu keys, for `troupe restore`. The old directories are as they were.\n",
+              order.output.c_str(), static_cast<unsigned long long>(saved->keys));
+  return done;
+}
+
 int run(const arguments& given) {
   if (auto distinct = check_distinct(given.folders); !distinct) return report(distinct.error());
   auto& files = real_file_system();
@@ -150,6 +128,7 @@ int run(const arguments& given) {
   if (!plan) return report(plan.error());
   auto& best = folders[plan->chosen];
   show(*plan, best);
+  if (!given.backup.empty()) return save_backup(best, given);
   auto cluster = best.members().cluster.to_string();
   if (given.confirmed.empty() && !given.output.empty()) {
     std::fflush(stdout);
@@ -161,7 +140,9 @@ int run(const arguments& given) {
   if (given.confirmed.empty()) {
     std::printf(
         "\nNothing was changed. If no more nodes can be brought back, build a new cluster of one node with\n"
-        "  --new-dir FOLDER --confirm %s\n",
+        "  --new-dir FOLDER --confirm %s\n"
+        "or save the data for `troupe restore` with\n"
+        "  --backup FILE\n",
         cluster.c_str());
     return done;
   }
@@ -270,6 +251,8 @@ constexpr const char* recover_footer = R"(Examples:
   $ troupe recover --data-dir data/n1
   # Build a new cluster of one node from it
   $ troupe recover --data-dir data/n1 --new-dir data/n1-new --confirm 5b1e0c7a92d34f68a1c07e3d9b42f615
+  # Save what it holds as a backup
+  $ troupe recover --data-dir data/n1 --backup saved.snap
 
 Exit codes:
   0  success
@@ -330,7 +313,8 @@ int recover_main(int argc, char** argv) {
   arguments given;
   CLI::App app{
       "Rebuilds a cluster that has permanently lost its quorum from the surviving data directories.\n"
-      "Without --confirm it only reports what it finds. It never changes the directories that it reads.",
+      "It also names the keys whose values on disk are damaged, and saves the others.\n"
+      "Without --confirm or --backup it only reports. It never changes the directories that it reads.",
       "troupe recover"};
   app.footer(recover_footer);
   app.set_version_flag("--version", TROUPE_VERSION);
@@ -348,6 +332,10 @@ int recover_main(int argc, char** argv) {
       ->check(not_empty)
       ->type_name("CLUSTER");
   add_common(app, given);
+  app.add_option("--backup", given.backup, "write a backup to this new file, instead of building a cluster")
+      ->check(not_empty)
+      ->type_name("FILE")
+      ->excludes("--new-dir", "--confirm", "--ignore-running");
   try {
     client::parse_command_line(app, argc, argv);
   } catch (const CLI::ParseError& e) {

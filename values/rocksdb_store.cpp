@@ -1,15 +1,9 @@
-// Numbers only grow, so each flush is a table that RocksDB moves to the last level without rewriting it. A
-// second column family has the sizes alone, so that a start can list the numbers without reading values.
+// The value_store in RocksDB: when its database is opened, and in which mode.
 
-#include "values/value_store.hpp"
-
-#include <boost/endian/arithmetic.hpp>
-#include <rocksdb/db.h>
-#include <rocksdb/table.h>
+#include "base/file.hpp"
+#include "values/rocksdb_erasure.hpp"
 
 #include <algorithm>
-#include <csignal>
-#include <cstring>
 #include <filesystem>
 #include <mutex>
 #include <shared_mutex>
@@ -18,46 +12,6 @@ namespace troupe {
 
 namespace {
 
-/// Big-endian, so that keys sort as their numbers do.
-std::string key_of_number(std::uint64_t number) {
-  const boost::endian::big_uint64_t ordered = number;
-  return {reinterpret_cast<const char*>(ordered.data()), sizeof ordered};
-}
-
-std::uint64_t number_of_key(const rocksdb::Slice& key) {
-  boost::endian::big_uint64_t ordered = 0;
-  std::memcpy(ordered.data(), key.data(), std::min(key.size(), sizeof ordered));
-  return ordered;
-}
-
-/// Every failure also comes back as a status, and a log file would need space on a full disk.
-struct silent_logger final : rocksdb::Logger {
-  using Logger::Logv;
-  void Logv(const char*, va_list) override {} // NOLINT(readability-identifier-naming)
-};
-
-rocksdb::Options rocksdb_options() {
-  rocksdb::Options o;
-  o.create_missing_column_families = o.atomic_flush = true;
-  o.avoid_flush_during_shutdown = true;
-  o.allow_fallocate = false;
-  o.info_log = std::make_shared<silent_logger>();
-  o.stats_dump_period_sec = o.stats_persist_period_sec = 0;
-  o.max_open_files = value_store_descriptors;
-  o.max_file_opening_threads = 1;
-  o.max_manifest_file_size = 16 << 20;
-  o.bytes_per_sync = 1 << 20; // one large sync would delay those of the log
-  o.num_levels = 2;
-  o.level0_file_num_compaction_trigger = 1;
-  o.compression = rocksdb::kZSTD;
-  o.compression_opts.level = 1;
-  rocksdb::BlockBasedTableOptions table;
-  table.no_block_cache = true; // the tables' indexes then stay in memory, and a value costs one read
-  o.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-  o.env->SetAllowNonOwnerAccess(false);
-  return o;
-}
-
 class rocksdb_store final : public value_store {
 public:
   rocksdb_store(std::string directory, store_access access)
@@ -65,166 +19,171 @@ public:
   rocksdb_store(const rocksdb_store&) = delete;
   rocksdb_store& operator=(const rocksdb_store&) = delete;
   ~rocksdb_store() override {
-    close();
+    db_.reset();
     if (std::error_code failed; owns_directory_) std::filesystem::remove_all(directory_, failed);
   }
 
-  /// Also after a failed write, from which RocksDB does not always resume. Reads go on with a full disk.
-  result<void> reopen() {
-    const std::unique_lock lock{mutex_};
-    if (access_ == store_access::temporary && !owns_directory_) {
-      auto name = directory_ + "/troupe-values-XXXXXX";
-      if (::mkdtemp(name.data()) == nullptr)
-        return error{errc::inaccessible, directory_ + ": " + std::generic_category().message(errno)};
-      directory_ = name;
-      owns_directory_ = true;
-    }
-    const auto status = open(access_ != store_access::read_only);
-    is_writable_ = status.ok();
-    if (!status.ok() && checked(status).error().code == errc::disk_full)
-      open(false).PermitUncheckedError(); // `status` is the cause
-    return checked(status);
+  /// A directory without tables holds no value, whatever its other files say.
+  result<void> open_existing() {
+    const auto files = store_files_in(directory_);
+    if (!files) return files.error();
+    exists_ = std::ranges::any_of(*files, is_table_file);
+    return exists_ ? reopen(rocksdb_tables::mode::read) : result<void>{};
   }
-  bool is_open() const { return db_ != nullptr; }
 
-  result<void> list(const std::function<void(std::uint64_t, std::uint32_t)>& visit) override {
-    return reading([&] {
-      const std::unique_ptr<rocksdb::Iterator> at{db_->NewIterator({}, sizes())};
-      for (at->SeekToFirst(); at->Valid(); at->Next())
-        visit(number_of_key(at->key()), static_cast<std::uint32_t>(number_of_key(at->value())));
-      return at->status();
+  result<void> list(const std::function<void(const listed_value&)>& visit) override {
+    if (!db_) return without_database();
+    // Each vector ascends, or is short: there are seldom any overlays or missing files.
+    std::vector<number_range> whole, overlays, broken;
+    for (const auto& table : db_->tables(table_kind::values))
+      (!check_size(table) ? broken : table.is_overlay ? overlays : whole).push_back(table.numbers);
+    auto next = whole.begin();
+    return db_->scan(table_kind::sizes, {}, [&](std::uint64_t number, const rocksdb::Slice& size) {
+      const auto has_it = [number](const number_range& one) { return one.contains(number); };
+      next =
+          std::find_if(next, whole.end(), [number](const number_range& one) { return one.last >= number; });
+      const bool is_covered = (next != whole.end() && has_it(*next)) || std::ranges::any_of(overlays, has_it);
+      visit({number, static_cast<std::uint32_t>(number_of_key(size)),
+             is_covered && std::ranges::none_of(broken, has_it)});
+      return true;
     });
   }
 
   result<blob> read(std::uint64_t number) override {
-    blob value;
-    const auto done = reading([&] {
-      rocksdb::PinnableSlice found;
-      auto status = db_->Get({}, families_.front(), key_of_number(number), &found);
-      value = blob{found.ToStringView()};
-      return status;
-    });
-    if (!done) return done.error();
-    return value;
+    const std::shared_lock lock{mutex_};
+    if (auto open = db_ ? result<void>{} : without_database(); !open) return open.error();
+    auto found = db_ ? db_->find(number) : std::optional<blob>{};
+    if (!found) return found.error();
+    if (!*found) return error{errc::corrupt, directory_ + ": no table has value " + std::to_string(number)};
+    return **std::move(found);
+  }
+
+  result<void> allow_writes() override {
+    if (db_ && db_->is_writable()) return {};
+    if (access_ == store_access::read_only) return error{errc::inaccessible, directory_ + " is only read"};
+    if (auto ready = prepare_directory(); !ready) return ready;
+    if (auto opened = reopen(exists_ ? rocksdb_tables::mode::write : rocksdb_tables::mode::create); !opened)
+      return opened;
+    return merge_overlays(*db_);
   }
 
   result<void> write(std::span<const numbered_value> values) override {
-    return change(values, [this](rocksdb::WriteBatch& batch, const numbered_value& one) {
-      const auto key = key_of_number(one.first);
-      const auto status = batch.Put(key, one.second.view());
-      return status.ok() ? batch.Put(sizes(), key, key_of_number(one.second.size())) : status;
-    });
+    if (auto allowed = allow_writes(); !allowed || values.empty()) return allowed;
+    if (auto added = db_->add(values, true); !added) return added;
+    return merge_overlays(*db_);
   }
 
   result<void> erase(std::span<const std::uint64_t> numbers) override {
-    auto done = change(numbers, [this](rocksdb::WriteBatch& batch, std::uint64_t number) {
-      const auto status = batch.Delete(key_of_number(number));
-      return status.ok() ? batch.Delete(sizes(), key_of_number(number)) : status;
-    });
-    if (!done) return done;
-    const auto first = key_of_number(numbers.front()), last = key_of_number(numbers.back());
-    const rocksdb::Slice from{first}, to{last};
-    done = checked(db_->CompactRange({}, &from, &to));
-    is_writable_ = done.has_value();
-    return done;
+    if (auto allowed = allow_writes(); !allowed) return allowed;
+    return erase_from(*db_, numbers);
   }
 
   result<std::uint64_t> verify(std::uint64_t from, std::size_t bytes) override {
-    const auto done = reading([&] {
-      const std::unique_ptr<rocksdb::Iterator> at{db_->NewIterator({})};
-      for (at->Seek(key_of_number(from)); at->Valid() && bytes > 0; at->Next())
-        bytes -= std::min(bytes, at->value().size());
-      from = at->Valid() ? number_of_key(at->key()) : 0;
-      return at->status();
+    if (!db_) return std::uint64_t{0};
+    verification_credit_ += bytes;
+    std::uint64_t next = 0;
+    auto done = db_->scan(table_kind::values, {from}, [&](std::uint64_t number, const rocksdb::Slice& value) {
+      if (bytes == 0) next = number;
+      bytes -= std::min(bytes, value.size());
+      return next == 0;
     });
+    // Open tables do not notice what happens to their names or their metadata.
+    const number_range range{from, next != 0 ? next : UINT64_MAX};
+    if (done) done = db_->scan(table_kind::sizes, range, [](auto, const auto&) { return true; });
+    for (const auto kind : {table_kind::values, table_kind::sizes})
+      for (const auto& table : db_->tables(kind, range))
+        if (done) done = check_metadata(table);
+    if (done) done = verify_all_names();
     if (!done) return done.error();
-    return from;
+    return next;
   }
 
-  std::uint64_t disk_bytes() override {
-    const std::shared_lock lock{mutex_};
-    std::uint64_t bytes = 0;
-    return db_ && db_->GetAggregatedIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &bytes) ? bytes
-                                                                                                    : 0;
-  }
+  std::uint64_t disk_bytes() override { return db_ ? db_->disk_bytes() : 0; }
 
 private:
-  rocksdb::ColumnFamilyHandle* sizes() const { return families_.back(); }
-
-  result<void> checked(const rocksdb::Status& status) const {
-    if (status.ok()) return {};
-    const auto text = status.ToString();
-    // RocksDB has no codes for these.
-    const auto says = [&](int number) { return text.ends_with(std::generic_category().message(number)); };
-    return error{status.IsNoSpace() || status.IsCompactionTooLarge() || says(EDQUOT) ? errc::disk_full
-                 : says(EACCES) || says(EROFS)                                       ? errc::inaccessible
-                 : status.IsIOError()                                                ? errc::io_error
-                                                                                     : errc::corrupt,
-                 directory_ + ": " + text};
+  result<void> without_database() const {
+    if (!exists_) return {};
+    return error{errc::io_error, directory_ + " could not be opened again"};
   }
 
-  void close() {
-    for (auto* family : std::exchange(families_, {}))
-      delete family;
+  result<void> reopen(rocksdb_tables::mode how) {
+    const std::unique_lock lock{mutex_};
+    if (db_) known_tables_ = db_->all_tables();
     db_.reset();
+    auto opened = rocksdb_tables::open(directory_, how);
+    auto outcome = opened ? result<void>{} : opened.error();
+    // Reads go on with a full disk.
+    if (!opened && how == rocksdb_tables::mode::write)
+      opened = rocksdb_tables::open(directory_, rocksdb_tables::mode::read);
+    if (!opened) return opened.error();
+    db_ = *std::move(opened);
+    exists_ = true;
+    known_tables_ = {};
+    return outcome;
   }
 
-  rocksdb::Status open(bool for_writing) {
-    close();
-    // RocksDB starts its threads here, and they must not take the program's signals.
-    sigset_t all, former;
-    ::sigfillset(&all);
-    ::pthread_sigmask(SIG_BLOCK, &all, &former);
-    auto options = rocksdb_options();
-    // A new database would remove the tables of one that has lost its file CURRENT.
-    std::vector<std::string> names;
-    options.create_if_missing =
-        options.env->GetChildren(directory_, &names).ok() &&
-        std::ranges::none_of(names, [](const auto& name) { return name.ends_with(".sst"); });
-    const std::vector<rocksdb::ColumnFamilyDescriptor> wanted{{rocksdb::kDefaultColumnFamilyName, options},
-                                                              {"sizes", options}};
-    rocksdb::DB* db = nullptr;
-    auto status = for_writing ? rocksdb::DB::Open(options, directory_, wanted, &families_, &db)
-                              : rocksdb::DB::OpenForReadOnly(options, directory_, wanted, &families_, &db);
-    db_.reset(db);
-    ::pthread_sigmask(SIG_SETMASK, &former, nullptr);
-    return status;
+  result<void> prepare_directory() {
+    if (access_ == store_access::temporary && !owns_directory_) {
+      auto name = directory_ + "/troupe-values-XXXXXX";
+      if (::mkdtemp(name.data()) == nullptr)
+        return error{errc::inaccessible, directory_ + ": " + std::generic_category().message(errno)};
+      const std::unique_lock lock{mutex_};
+      directory_ = name;
+      owns_directory_ = true;
+    }
+    auto files = store_files_in(directory_);
+    if (!files) return files.error();
+    if (auto hidden = make_private(*files); !hidden) return hidden;
+    for (const auto& path : *files)
+      if (!exists_ ||
+          std::string_view{path}.substr(directory_.size() + 1).starts_with(unfinished_table_prefix))
+        if (auto gone = real_file_system().remove(path); !gone) return gone;
+    // Opening writes a new manifest, and a failed attempt would leave files behind.
+    constexpr std::uint64_t bytes_for_opening = 64 << 10;
+    if (free_bytes_in(directory_) < bytes_for_opening)
+      return error{errc::disk_full, directory_ + ": there is no space for a new manifest"};
+    return exists_ ? check_manifest() : result<void>{};
   }
 
-  result<void> reading(const std::function<rocksdb::Status()>& read) {
-    const std::shared_lock lock{mutex_};
-    return checked(db_ ? read() : rocksdb::Status::IOError("it could not be opened again"));
+  /// RocksDB takes some damage for the end of its manifest, and opening for writing would then remove the
+  /// tables that the rest of it names.
+  result<void> check_manifest() const {
+    const auto on_disk = rocksdb_tables::open(directory_, rocksdb_tables::mode::inspect);
+    if (!on_disk) return on_disk.error();
+    if ((*on_disk)->all_tables() == (db_ ? db_->all_tables() : known_tables_)) return {};
+    return error{errc::corrupt,
+                 directory_ + ": the manifest (the file MANIFEST-*) no longer names the tables"};
   }
 
-  template <class Item, class Add>
-  result<void> change(std::span<const Item> items, Add add) {
-    if (auto opened = is_writable_ ? result<void>{} : reopen(); !opened) return opened;
-    rocksdb::WriteOptions unlogged;
-    unlogged.disableWAL = true;
-    rocksdb::WriteBatch batch;
-    rocksdb::Status status;
-    for (auto item = items.begin(); item != items.end() && status.ok(); ++item, batch.Clear())
-      if (status = add(batch, *item); status.ok()) status = db_->Write(unlogged, &batch);
-    if (status.ok()) status = db_->Flush({}, families_);
-    is_writable_ = status.ok();
-    return checked(status);
+  /// Checks the manifest, and that every table exists. A large store does so less often, so that it takes
+  /// about as long as reading the values.
+  result<void> verify_all_names() {
+    constexpr std::uint64_t cost_of_a_table = 4 << 10;
+    const auto tables = db_->all_tables();
+    if (tables.empty() || verification_credit_ < tables.size() * cost_of_a_table) return {};
+    verification_credit_ = 0;
+    for (const auto& table : tables)
+      if (auto whole = check_size(table); !whole) return whole;
+    return check_manifest();
   }
 
   std::string directory_;
-  store_access access_;
+  const store_access access_;
   bool owns_directory_ = false;
-  bool is_writable_ = false;
-  std::shared_mutex mutex_; ///< the writer takes it only to replace `db_`
-  std::unique_ptr<rocksdb::DB> db_;
-  std::vector<rocksdb::ColumnFamilyHandle*> families_;
+  bool exists_ = false;     ///< The directory has the database of this store.
+  std::shared_mutex mutex_; ///< The writer takes it only to change what read() uses.
+  std::unique_ptr<rocksdb_tables> db_;
+  std::vector<table_file>
+      known_tables_; ///< These are the tables of a database that could not be opened again.
+  std::uint64_t verification_credit_ = 0;
 };
 
 } // namespace
 
 result<std::unique_ptr<value_store>> open_rocksdb(const std::string& directory, store_access access) {
   auto store = std::make_unique<rocksdb_store>(directory, access);
-  if (access != store_access::temporary)
-    if (auto opened = store->reopen(); !store->is_open()) return opened.error();
+  if (access == store_access::read_write || access == store_access::read_only)
+    if (auto opened = store->open_existing(); !opened) return opened.error();
   return std::unique_ptr<value_store>{std::move(store)};
 }
 

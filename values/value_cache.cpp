@@ -1,5 +1,7 @@
 #include "values/value_cache.hpp"
 
+#include "base/file.hpp"
+
 namespace troupe {
 
 value_cache::value_cache(std::unique_ptr<value_store> store, const value_cache_options& options)
@@ -8,17 +10,24 @@ value_cache::value_cache(std::unique_ptr<value_store> store, const value_cache_o
 result<void> value_cache::begin_restore(std::optional<index_t> snapshot) {
   if (snapshot) begin_snapshot(*snapshot);
   usage_.disk_bytes = store_->disk_bytes();
-  return store_->list([&](std::uint64_t number, std::uint32_t size) {
-    snapshot ? restorable_.push_back({number, size, {}}) : garbage_.add({number, size}, 0);
-    offered_below_ = next_number_ = number + size;
+  return store_->list([&](const listed_value& one) {
+    snapshot ? restorable_.push_back({one.number, one.size, one.has_file, {}})
+             : garbage_.add({one.number, one.size}, 0);
+    offered_below_ = next_number_ = one.number + one.size;
   });
 }
 
 result<blob> value_cache::restore(const value_reference& value) {
-  const std::lock_guard lock{mutex_};
   const auto found = std::ranges::lower_bound(restorable_, value.number, {}, &stored_value::number);
   if (found == restorable_.end() || found->number != value.number || found->size != value.size)
-    return error{errc::corrupt, "value " + std::to_string(value.number) + " is missing in values/"};
+    return error{errc::corrupt,
+                 "value " + std::to_string(value.number) +
+                     " is missing in values/: its tables are gone, or the manifest is damaged"};
+  // The failure of the read names the file.
+  if (!found->has_file)
+    if (const auto bytes = store_->read(value.number); !bytes)
+      return error{errc::corrupt, bytes.error().detail};
+  const std::lock_guard lock{mutex_};
   if (!found->handle.is_handle()) found->handle = new_handle(value, garbage_.generation());
   return found->handle;
 }
@@ -28,6 +37,15 @@ void value_cache::end_restore() {
   const std::lock_guard lock{mutex_};
   for (const auto& one : all)
     if (!one.handle.is_handle()) garbage_.add({one.number, one.size}, 0);
+}
+
+result<void> value_cache::allow_writes() {
+  const std::lock_guard writing{writing_};
+  auto allowed = store_->allow_writes();
+  const auto disk_bytes = store_->disk_bytes();
+  const std::lock_guard lock{mutex_};
+  usage_.disk_bytes = disk_bytes;
+  return allowed || allowed.error().code == errc::disk_full ? result<void>{} : allowed;
 }
 
 blob value_cache::new_handle(const value_reference& value, std::uint32_t generation) {
@@ -182,7 +200,8 @@ result<void> value_cache::relieve() {
       if (unwritten_bytes_ <= options_.unwritten_bytes_max) return {};
       if (!last_write_) return last_write_; // the next tend() tries again
     }
-    if (auto done = tend(false); !done) return done;
+    // An erasure that lacks space does not keep the values in memory.
+    if (auto done = tend(false); !done && done.error().code != errc::disk_full) return done;
   }
 }
 
@@ -204,8 +223,15 @@ result<void> value_cache::erase_extent(bool disk_full) {
   const auto disk_bytes = store_->disk_bytes();
   lock.lock();
   usage_.disk_bytes = disk_bytes;
-  last_write_ = erased;
-  if (!erased) garbage_.give_back(extent);
+  if (erased) return erased;
+  if (erased.error().code == errc::corrupt) {
+    garbage_.set_aside(extent);
+    unreported_damage_ = erased;
+    return {};
+  }
+  ++extent.failures;
+  garbage_.give_back(extent);
+  if (erased.error().code != errc::disk_full) last_write_ = erased;
   return erased;
 }
 
@@ -217,18 +243,23 @@ bool value_cache::has_work(bool disk_full) {
 result<void> value_cache::tend(bool disk_full) {
   const std::lock_guard writing{writing_};
   if (auto resumed = resume_writing(); !resumed) return resumed;
-  if (auto erased = erase_extent(disk_full); !erased) return erased;
+  auto erased = erase_extent(disk_full);
+  if (!erased && erased.error().code != errc::disk_full) return erased;
   const auto wrote = write_extent(options_.batch_bytes, UINT64_MAX);
-  return wrote ? result<void>{} : wrote.error();
+  return wrote ? erased : wrote.error();
 }
 
 result<void> value_cache::verify(std::size_t bytes) {
-  const auto next = store_->verify(next_verified_, bytes);
-  next_verified_ = next ? *next : next_verified_ + value_extent_bytes;
-  if (next) return {};
+  const std::lock_guard writing{writing_};
+  auto intact = std::exchange(unreported_damage_, {});
+  if (intact) {
+    const auto next = store_->verify(next_verified_, bytes);
+    next_verified_ = next ? *next : next_verified_ + value_extent_bytes;
+    if (!next) intact = next.error();
+  }
   const std::lock_guard lock{mutex_};
-  ++usage_.failed_reads;
-  return next.error();
+  if (!intact && is_disk_in_doubt(intact.error())) ++usage_.failed_reads;
+  return intact;
 }
 
 void value_cache::limit_cache(std::uint64_t bytes) {

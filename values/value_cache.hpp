@@ -31,6 +31,8 @@ public:
   result<void> begin_restore(std::optional<index_t> snapshot);
   /// All values that were not restored are garbage.
   void end_restore();
+  /// Call it when the start is known to succeed. A full disk is no error here, since later writes try again.
+  result<void> allow_writes();
 
   blob keep(blob value) override;
   result<void> relieve() override;
@@ -52,7 +54,8 @@ public:
 
   /// Whether tend() has something to do. Garbage usually waits until it is worth a rewrite.
   bool has_work(bool disk_full);
-  /// Erases one extent, and writes one batch, if they are due.
+  /// Erases one extent, and writes one batch, if they are due. Damage that prevents the erasure is left to
+  /// verify() to report, because no write depends on it.
   result<void> tend(bool disk_full);
   /// Checks the next bytes of the store, in an endless round.
   result<void> verify(std::size_t bytes);
@@ -64,6 +67,7 @@ private:
   struct stored_value {
     std::uint64_t number;
     std::uint32_t size;
+    bool has_file;
     blob handle; ///< a touch shares one value between versions
   };
 
@@ -82,6 +86,7 @@ private:
   const value_cache_options options_;
   std::mutex writing_; ///< taken first
   std::uint64_t next_verified_ = 0;
+  result<void> unreported_damage_;
 
   mutable std::mutex mutex_;          ///< for all below; never held while the store works
   std::shared_ptr<value_cache> self_; ///< while there are handles

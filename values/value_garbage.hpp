@@ -21,6 +21,7 @@ public:
   struct extent {
     std::vector<std::uint64_t> numbers;
     std::uint64_t bytes = 0;
+    std::uint64_t failures = 0; ///< It counts the attempts that found no space to erase these values.
   };
 
   void begin_snapshot(index_t index) {
@@ -49,7 +50,9 @@ public:
     const auto oldest = snapshots_.empty() ? UINT32_MAX : *snapshots_.begin()->second;
     for (int work = 20'000; work > 0 && !waiting_.empty() && waiting_.begin()->first < oldest; --work) {
       auto& values = waiting_.begin()->second;
-      auto& to = extents_[values.back().number / value_extent_bytes];
+      const auto place = values.back().number / value_extent_bytes;
+      if (const auto damaged = set_aside_.extract(place)) give_back(damaged.mapped());
+      auto& to = extents_[place];
       to.numbers.push_back(values.back().number);
       to.bytes += values.back().size;
       bytes_ += values.back().size;
@@ -59,27 +62,37 @@ public:
     return bytes_;
   }
 
-  /// The extent with the most garbage. Precondition: there are erasable bytes.
+  /// Returns the extent with the most garbage, of those that have failed least often. On a full disk each
+  /// thus gets its turn, and one that needs no space frees some. Precondition: there are erasable bytes.
   extent take() {
-    const auto most =
-        std::ranges::max_element(extents_, {}, [](const auto& one) { return one.second.bytes; });
+    const auto most = std::ranges::max_element(extents_, {}, [](const auto& one) {
+      return std::pair{UINT64_MAX - one.second.failures, one.second.bytes};
+    });
     bytes_ -= most->second.bytes;
     return std::move(extents_.extract(most).mapped());
   }
   void give_back(const extent& taken) {
-    auto& to = extents_[taken.numbers.front() / value_extent_bytes];
-    to.numbers.insert(to.numbers.end(), taken.numbers.begin(), taken.numbers.end());
-    to.bytes += taken.bytes;
+    join(extents_, taken);
     bytes_ += taken.bytes;
   }
+  /// Keeps an extent until it has more garbage. A damaged value that is still needed prevents its erasure.
+  void set_aside(const extent& taken) { join(set_aside_, taken); }
 
 private:
+  static void join(std::map<std::uint64_t, extent>& all, const extent& added) {
+    auto& to = all[added.numbers.front() / value_extent_bytes];
+    to.numbers.insert(to.numbers.end(), added.numbers.begin(), added.numbers.end());
+    to.bytes += added.bytes;
+    to.failures += added.failures;
+  }
+
   std::uint32_t generation_ = 0;
   std::uint64_t bytes_in_newest_ = 0;
   std::map<index_t, std::shared_ptr<std::uint32_t>> snapshots_; ///< their generations, which ascend too
   index_t first_kept_;
   std::map<std::uint32_t, std::deque<value_reference>> waiting_; ///< by generation
   std::map<std::uint64_t, extent> extents_;
+  std::map<std::uint64_t, extent> set_aside_;
   std::uint64_t bytes_ = 0; ///< of `extents_`
 };
 

@@ -51,6 +51,9 @@ public:
   /// sparse_chunk::encode().
   static result<snapshot_writer> begin(file_system& fs, const std::string& folder, const snapshot_meta& meta,
                                        bool is_sparse = false);
+  /// Writes a complete snapshot as `folder`/`name`.
+  static result<snapshot_writer> begin_backup(file_system& fs, const std::string& folder,
+                                              const std::string& name, const snapshot_meta& meta);
   snapshot_writer(snapshot_writer&&) noexcept;
   snapshot_writer& operator=(snapshot_writer&&) noexcept;
   ~snapshot_writer();
@@ -63,6 +66,7 @@ public:
 private:
   struct impl;
   explicit snapshot_writer(std::unique_ptr<impl> parts);
+  static result<snapshot_writer> write_head(std::unique_ptr<impl> parts);
   std::unique_ptr<impl> impl_;
 };
 

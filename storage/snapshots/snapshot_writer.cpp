@@ -31,10 +31,19 @@ result<snapshot_writer> snapshot_writer::begin(file_system& fs, const std::strin
                                                const snapshot_meta& meta, bool is_sparse) {
   auto out = unfinished_file::begin(fs, folder, snapshot_name(meta.index, meta.term, is_sparse));
   if (!out) return out.error();
-  auto parts = std::make_unique<impl>(impl{std::move(*out), meta, is_sparse});
-  if (auto ok = parts->append(is_sparse ? snapshot_frame::sparse_head : snapshot_frame::head, encode(meta));
-      !ok)
-    return ok.error();
+  return write_head(std::make_unique<impl>(impl{std::move(*out), meta, is_sparse}));
+}
+
+result<snapshot_writer> snapshot_writer::begin_backup(file_system& fs, const std::string& folder,
+                                                      const std::string& name, const snapshot_meta& meta) {
+  auto out = unfinished_file::begin(fs, folder, name, ".unfinished");
+  if (!out) return out.error();
+  return write_head(std::make_unique<impl>(impl{std::move(*out), meta, false}));
+}
+
+result<snapshot_writer> snapshot_writer::write_head(std::unique_ptr<impl> parts) {
+  const auto type = parts->is_sparse ? snapshot_frame::sparse_head : snapshot_frame::head;
+  if (auto ok = parts->append(type, encode(parts->meta)); !ok) return ok.error();
   return snapshot_writer{std::move(parts)};
 }
 

@@ -117,6 +117,12 @@ result<void> state_machine::relieve_values() {
   return parts_->values ? parts_->values->relieve() : result<void>{};
 }
 
+void state_machine::discard_vectors(std::string_view key) {
+  const auto revision = parts_->keys->find(key)->mod_revision;
+  parts_->embedding->forget(key, revision, *parts_->keys);
+  parts_->embedding->add_pending(key, revision);
+}
+
 bool state_machine::can_apply(const entry& e) const {
   if (e.kind != entry_kind::command || level_needed(e.payload.view()) <= parts_->known_level) return true;
   // A raise has no effect while the level is held, so that the operator can still return to the older

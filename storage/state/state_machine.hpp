@@ -8,8 +8,8 @@
 // absent keys, gets, stored embeddings, the model, sessions, compaction, no-ops, membership);
 // command_result::revision is then the current one. docs/reference/guarantees.md describes the whole model.
 //
-// With a value_pool, the results of run(), changes and events may contain handles. Whatever needs the bytes
-// of a value may throw unreadable_value; after apply() has thrown, the state may only be destroyed.
+// With a value_pool, results, changes and events may contain handles. Whatever needs the bytes of a value may
+// throw unreadable_value; after apply() has thrown, the state may only be destroyed.
 //
 // Not thread-safe. Memory: docs/operate/sizing.md, "Memory of a node".
 
@@ -156,6 +156,10 @@ public:
   bool compact_some(std::size_t work);
   /// value_pool::relieve(), if there is a pool.
   result<void> relieve_values();
+  /// Drops the vectors of a key's value, which then waits for the embedder if the nodes make them. No log
+  /// entry does this, so it is only for a state that will begin a new cluster. Precondition: the value has
+  /// vectors.
+  void discard_vectors(std::string_view key);
 
   /// For storage/snapshots, which captures and restores the parts of a state (state_machine_parts.hpp).
   const state_parts& parts() const { return *parts_; }

@@ -1,7 +1,9 @@
 // A state and a search engine whose values are behind a value_cache that keeps nothing.
 
+#include "search/vectors/vector_graph.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 #include "storage/snapshots/state_hash.hpp"
+#include "storage/state/result_values.hpp"
 #include "tests/search/engine_support.hpp"
 #include "tests/storage/state_driver.hpp"
 #include "tests/support/fake_value_store.hpp"
@@ -18,12 +20,13 @@ using namespace storage::testing;
 class values_on_disk : public ::testing::Test {
 protected:
   void SetUp() override {
-    ASSERT_TRUE(disk.make_folder("/values") && disk.make_folder("/snapshots"));
+    ASSERT_TRUE(disk.make_folder("/snapshots"));
     apply({{}, {}, raise_feature_level{feature_level_newest}});
   }
   std::shared_ptr<value_cache> open() {
-    return std::make_shared<value_cache>(std::make_unique<fake_value_store>(disk, "/values"),
-                                         value_cache_options{0});
+    EXPECT_TRUE(disk.make_folder("/values"));
+    return std::make_shared<value_cache>(
+        fake_value_store::opener(disk)("/values", store_access::read_write).value(), value_cache_options{0});
   }
   void apply(const command& c) { EXPECT_EQ(cold.apply(c), warm.apply(c)); }
   void put(const std::string& key) { apply(putting(key, std::string(300, key[0]))); }
@@ -111,7 +114,9 @@ TEST_F(values_on_disk, that_are_damaged_or_missing_give_no_result) {
   disk.flip_bit("/values/0", 7, 1);
   ASSERT_TRUE(restart(from)) << "a start reads no value";
   EXPECT_EQ(storage::hash_of_state(cold.m), storage::hash_of_state(warm.m)) << "nor does a comparison";
-  EXPECT_THROW(cold.apply(command_of({{}, {get_operation{"a"}}, {}})), unreadable_value);
+  auto got = cold.apply(command_of({{}, {get_operation{"a"}}, {}}));
+  EXPECT_THROW(storage::for_each_value(got, [](blob& value) { value = value.loaded(); }), unreadable_value);
+  EXPECT_THROW(cold.apply(command_of({{}, {increment_operation{"a", 1}}, {}})), unreadable_value);
   ASSERT_TRUE(disk.remove("/values/0"));
   EXPECT_EQ(restart(from).error().code, errc::corrupt);
 }
@@ -133,6 +138,51 @@ TEST_F(values_on_disk, are_not_written_again_after_an_error_of_the_disk) {
   disk.heal();
   EXPECT_FALSE(values->flush());
   EXPECT_FALSE(values->tend(false));
+}
+
+TEST_F(values_on_disk, are_written_although_garbage_beside_a_damaged_one_cannot_be_erased) {
+  for (const auto* key : {"a", "b"})
+    put(key);
+  EXPECT_EQ(stored(), 2U);
+  disk.flip_bit("/values/0", 7, 1);
+  EXPECT_FALSE(values->verify(1'000));
+  purge("b");
+  put("c");
+  EXPECT_EQ(stored(), 3U);
+  EXPECT_FALSE(values->has_work(true)) << "the erasure is not repeated in vain";
+  purge("a");
+  EXPECT_EQ(stored(), 1U);
+}
+
+TEST(value_garbage, gives_each_extent_its_turn_on_a_full_disk) {
+  value_garbage garbage;
+  garbage.add({0, 900}, 0);
+  garbage.add({value_extent_bytes, 300}, 0);
+  ASSERT_EQ(garbage.erasable_bytes(), 1'200U);
+  auto largest = garbage.take();
+  ++largest.failures;
+  garbage.give_back(largest);
+  EXPECT_EQ(garbage.take().bytes, 300U);
+}
+
+TEST_F(values_on_disk, are_read_as_seldom_for_a_graph_of_inner_products_as_for_one_of_cosines) {
+  constexpr std::uint32_t dimension = 256, count = 400;
+  for (const auto metric : {vector_metric::cosine, vector_metric::inner_product}) {
+    search::vector_settings settings;
+    settings.dimension = dimension;
+    settings.distance = metric;
+    search::vector_graph graph{settings};
+    search::clusters source{search::given_seed(), count, dimension};
+    const auto misses = values->usage().misses;
+    for (std::uint32_t n = 0; n < count; ++n) {
+      const auto floats = source.draw();
+      auto handle =
+          values->keep(blob{{reinterpret_cast<const char*>(floats.data()), dimension * sizeof(float)}});
+      ASSERT_TRUE(values->flush());
+      graph.add({std::move(handle), 0, 0});
+    }
+    EXPECT_LE(values->usage().misses - misses, 5 * count);
+  }
 }
 
 TEST_F(values_on_disk, give_the_same_hits_from_few_vectors_and_a_saved_graph_from_none) {

@@ -14,7 +14,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "client" / "py
 
 # Makes pytest show the values of assertions that fail in these modules, too.
 pytest.register_assert_rewrite("support.cluster", "support.deadline", "support.etcd_clients")
-pytest_plugins = ["support.side_by_side"]
+pytest_plugins = ["support.side_by_side", "support.small_disks"]
 
 
 @pytest.fixture

@@ -11,7 +11,6 @@ from support.cli import Cli, peers
 from support.cluster import http_connection
 from support.deadline import wait_until
 from support.watchers import idle_watchers
-from test_full_disk import small_disks  # noqa: F401
 from test_recover import recover
 from test_search_vectors import CLIENT, keys, post
 
@@ -62,7 +61,7 @@ def test_a_key_is_found_after_a_touch_and_not_after_its_end(make_cluster):
 
 @pytest.mark.parametrize("full", ["memory", "disk"])
 @pytest.mark.usefixtures("values_in_memory")
-def test_expiry_revocation_and_watches_go_on_when_a_node_is_full(make_cluster, small_disks, full):  # noqa: F811
+def test_expiry_revocation_and_watches_go_on_when_a_node_is_full(make_cluster, small_disks, full):
     filler = test_quota if full == "memory" else test_full_disk
     cluster = make_cluster(size=1, settings=filler.SETTINGS)
     if full == "disk":

@@ -21,27 +21,6 @@ SETTINGS = {
 }
 
 
-@pytest.fixture
-def small_disks():
-    """Mounts a separate tmpfs on a folder; all are unmounted after the test."""
-    mounted = []
-
-    def mount(folder, size):
-        folder.mkdir(parents=True, exist_ok=True)
-        if os.geteuid() != 0:
-            pytest.skip("only root can mount a small file system")
-        done = subprocess.run(
-            ["mount", "-t", "tmpfs", "-o", f"size={size}", "troupe-test", str(folder)], capture_output=True, text=True, timeout=20, check=False
-        )
-        if done.returncode != 0:
-            pytest.skip(f"a small file system cannot be mounted here: {done.stderr.strip()}")
-        mounted.append(folder)
-
-    yield mount
-    for folder in mounted:
-        subprocess.run(["umount", "--lazy", str(folder)], check=True, timeout=20)
-
-
 def put(node, number, size=20_000):
     return node.request("PUT", f"/v1/kv/big{number}", bytes(size), BYTES, timeout=15)
 

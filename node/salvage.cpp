@@ -1,0 +1,100 @@
+#include "node/salvage.hpp"
+
+#include "base/file.hpp"
+#include "command/codec.hpp"
+#include "values/value_cache.hpp"
+
+namespace troupe {
+
+namespace {
+
+std::vector<blob> compared_values_of(const entry& e) {
+  std::vector<blob> found;
+  if (e.kind != entry_kind::command) return found;
+  const auto decoded = decode_command(e.payload.view());
+  const auto* t = decoded ? std::get_if<transaction>(&decoded->body) : nullptr;
+  if (t == nullptr) return found;
+  any_part(*t, [&]<class Part>(const Part& part) {
+    if constexpr (std::same_as<Part, compare>) found.push_back(part.value);
+    return false;
+  });
+  return found;
+}
+
+result<void> restore_all(const std::string& directory, const std::vector<value_reference>& needed) {
+  auto store = open_rocksdb(directory, store_access::read_only);
+  if (!store) return store.error();
+  const auto cache = std::make_shared<value_cache>(*std::move(store), value_cache_options{});
+  auto done = cache->begin_restore(index_t{1});
+  for (auto one = needed.begin(); done && one != needed.end(); ++one)
+    if (const auto handle = cache->restore(*one); !handle) done = handle.error();
+  cache->end_restore();
+  return done;
+}
+
+} // namespace
+
+result<void> value_salvage::check_start(const std::string& directory) {
+  auto starts = restore_all(directory, values_.restored());
+  if (starts || (!is_disk_in_doubt(starts.error()) && starts.error().code != errc::not_found)) return starts;
+  losses_.damage.push_back("the node does not start: " + starts.error().detail);
+  return {};
+}
+
+void value_salvage::apply(const entry& e) {
+  // A compare with a lost value still has its outcome: if they were equal, the entry has the bytes.
+  values_.suggest(compared_values_of(e));
+  const auto failed_reads = values_.failed_reads();
+  const auto stand_ins = values_.stand_ins();
+  state_.apply(e);
+  if (!losses_.stops_at && values_.failed_reads() != failed_reads) losses_.stops_at = e.index;
+  if (!losses_.first_guessed && values_.stand_ins() != stand_ins) losses_.first_guessed = e.index;
+}
+
+result<value_losses> value_salvage::finish() {
+  values_.suggest({});
+  find_losses();
+  for (const auto& key : losses_.vectors)
+    state_.discard_vectors(key);
+  if (auto deleted = delete_lost_keys(); !deleted) return deleted.error();
+  // Damage in garbage alone keeps no node from working.
+  if (losses_.any())
+    for (const auto& [path, why] : values_.damage())
+      losses_.damage.push_back(why);
+  return std::move(losses_);
+}
+
+void value_salvage::find_losses() {
+  const auto is_lost = [this](const blob& value) { return values_.has_stand_in(value.loaded().view()); };
+  for (std::optional<std::string> from = ""; from;) {
+    auto found = state_.scan({"", *from}, std::size_t{1} << 20);
+    for (auto& item : found.items) {
+      if (is_lost(item.value))
+        losses_.keys.push_back(std::move(item.key));
+      else if (item.embedding && is_lost(item.embedding->vectors))
+        losses_.vectors.push_back(std::move(item.key));
+    }
+    from = std::move(found.next);
+  }
+}
+
+result<void> value_salvage::delete_lost_keys() {
+  constexpr std::size_t keys_in_an_entry = 100;
+  const auto& keys = losses_.keys;
+  for (std::size_t first = 0; first < keys.size(); first += keys_in_an_entry) {
+    transaction deletions;
+    for (auto i = first; i < std::min(keys.size(), first + keys_in_an_entry); ++i)
+      deletions.success.emplace_back(delete_operation{keys[i]});
+    const entry made{state_.applied_term(),
+                     state_.applied() + 1,
+                     entry_kind::command,
+                     state_.leader_time_ms(),
+                     {},
+                     encode_command({{}, {}, std::move(deletions)})};
+    if (state_.apply(made).code != outcome::applied)
+      return error{errc::corrupt, "the keys without values could not be removed"};
+  }
+  return {};
+}
+
+} // namespace troupe

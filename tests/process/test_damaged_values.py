@@ -1,0 +1,238 @@
+"""A node with its values on disk whose files are damaged, cut or removed.
+
+Either it serves the right values, or it names the damage and destroys nothing, and `troupe recover` tells the truth.
+TROUPE_SEED chooses the first seed, and TEST_SEEDS their number.
+"""
+
+import contextlib
+import http.client
+import json
+import os
+import random
+import re
+import shutil
+
+import pytest
+from support.deadline import wait_until
+from test_values_on_disk import JSON, kinds, troupe
+
+SETTINGS = {"storage": {"values": "disk", "value_cache_bytes": "16KiB", "segment_bytes": "64KiB", "reserve_bytes": "128KiB",
+                        "snapshot_keep_entries": 0, "history_keep_time": "1s", "history_keep_revisions": 1},
+            "search": {"prefixes": ["none/"]}}
+PATCH = {"Content-Type": "application/merge-patch+json"}
+FIRST_SEED = int(os.environ.get("TROUPE_SEED", 1))
+SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("TEST_SEEDS", 1)))
+
+
+def put(node, key, dice):
+    value = {"key": key, "noise": dice.randbytes(2_500).hex()}
+    assert node.request("PUT", f"/v1/kv/{key}", json.dumps(value), JSON).status in (200, 201)
+    return value
+
+
+def snapshot(node):
+    wait_until(lambda: node.request("POST", "/v1/snapshot") and kinds(node) == [".keys"], 30, "a sparse snapshot")
+
+
+def fill(node, dice):
+    """Returns the values. Most are named by a snapshot, and some are only in the log."""
+    values = {}
+    for number in range(24):
+        values[f"k{number}"] = put(node, f"k{number}", dice)
+        if number in (5, 12, 19):
+            snapshot(node)
+    return values
+
+
+def served(node):
+    return {item["key"]: item["value"] for item in node.request("GET", "/v1/kv?prefix=k").json()["items"]}
+
+
+def stored_files(node):
+    return {path: path.read_bytes() for name in ("values", "snapshots") for path in (node.data_dir / name).iterdir()}
+
+
+def tables_of(node, sizes):
+    return sorted(path for path in node.data_dir.glob("values/*.sst") if (b"sizes" in path.read_bytes()) == sizes)
+
+
+KINDS = {
+    "values": lambda node: tables_of(node, sizes=False),
+    "sizes": lambda node: tables_of(node, sizes=True),
+    **{name: lambda node, pattern=pattern: sorted(node.data_dir.glob(pattern)) for name, pattern in {
+        "manifest": "values/MANIFEST-*", "current": "values/CURRENT", "others": "values/[IO]*",
+        "snapshot": "snapshots/*.keys"}.items()},
+}
+
+
+def flip(path, offset, bit=0):
+    with open(path, "r+b") as file:
+        byte = os.pread(file.fileno(), 1, offset)[0]
+        os.pwrite(file.fileno(), bytes([byte ^ 1 << bit]), offset)
+
+
+HARMS = {
+    "flip": lambda path, dice: flip(path, dice.randrange(path.stat().st_size), dice.randrange(8)),
+    "cut": lambda path, dice: os.truncate(path, dice.randrange(path.stat().st_size)),
+    "remove": lambda path, dice: path.unlink(),
+}
+
+
+def starts(node):
+    node.start()
+    wait_until(lambda: not node.running() or node.ready(), 30, node.process.log)
+    return node.running()
+
+
+def unreadable_keys(node, values):
+    answers = {key: node.request("GET", f"/v1/kv/{key}") for key in values}
+    assert all(one.status == 503 or one.json() == values[key] for key, one in answers.items()), answers
+    return {key for key, one in answers.items() if one.status == 503}
+
+
+def recover(node, tmp_path):
+    """Builds a new cluster from the node's directory, and starts it there. Returns the report."""
+    old = node.data_dir.rename(tmp_path / "old")
+    before = {path: path.read_bytes() for path in old.rglob("*") if path.is_file()}
+    report = troupe("recover", "--data-dir", old)
+    cluster_id = re.search(r"cluster +(\w+)", report)[1]
+    troupe("recover", "--data-dir", old, "--new-dir", node.data_dir, "--confirm", cluster_id)
+    assert before == {path: path.read_bytes() for path in old.rglob("*") if path.is_file()}
+    shutil.rmtree(old)
+    node.start().wait_ready()
+    return report
+
+
+def lost_keys(report):
+    return set(re.findall(r"LOST KEY +(.*)", report))
+
+
+def check_start_and_recovery(node, values, kind, tmp_path):
+    """Returns whether the damage mattered."""
+    before = stored_files(node)
+    has_started = starts(node)
+    unreadable = unreadable_keys(node, values) if has_started else None
+    node.kill()
+    if unreadable == set():
+        assert "nothing is lost" in troupe("recover", "--data-dir", node.data_dir, code=2)
+        return False
+    if not has_started:
+        assert node.process.wait(0) == 3 and stored_files(node) == before, node.process.log()
+        assert re.search(r"/values|snapshot|in values/", node.process.log().splitlines()[-1])
+    if kind == "snapshot":  # it has the only copy of the keys
+        assert "snapshot" in troupe("recover", "--data-dir", node.data_dir, code=3)
+        return True
+    lost = lost_keys(recover(node, tmp_path))
+    assert served(node) == {key: value for key, value in values.items() if key not in lost}
+    assert lost == unreadable if has_started else len(lost) <= (7 if kind == "values" else 0)
+    node.kill()
+    return True
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("kind", KINDS)
+def test_each_kind_of_file_is_harmed_under_a_stopped_node(make_cluster, tmp_path, kind, seed):
+    dice = random.Random(f"{seed} {kind}")
+    node = make_cluster(size=1, settings=SETTINGS).start().nodes[0]
+    values = fill(node, dice)
+    node.kill()
+    shutil.copytree(node.data_dir, tmp_path / "intact")
+    for harm in HARMS.values():
+        shutil.rmtree(node.data_dir)
+        shutil.copytree(tmp_path / "intact", node.data_dir)
+        harm(dice.choice(KINDS[kind](node)), dice)
+        check_start_and_recovery(node, values, kind, tmp_path)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_each_kind_of_file_is_harmed_under_a_running_node(make_cluster, tmp_path, seed):
+    """The nodes run at the same time, because each checks its files only every five seconds."""
+    dice = random.Random(seed)
+    cases = []
+    for number, kind in enumerate(KINDS):
+        node = make_cluster(size=1, settings=SETTINGS).start().nodes[0]
+        values = fill(node, dice)
+        snapshot(node)
+        harm = list(HARMS)[(seed + number) % len(HARMS)]
+        HARMS[harm](dice.choice(KINDS[kind](node)), dice)
+        cases.append((node, values, kind, harm))
+    for node, values, kind, harm in cases:
+        with contextlib.suppress(AssertionError):  # some bits mean nothing
+            wait_until(lambda: "DAMAGED" in node.log_path.read_text(), 0 if kind == "others" else 30, "the check")
+        was_reported = "DAMAGED" in node.log_path.read_text()
+        if kind != "values" or harm == "remove":
+            troupe("--endpoints", f"127.0.0.1:{node.peer_port}", "backup", "--force", tmp_path / "backup")
+            assert f"{len(values)} keys" in troupe("backups", "verify", tmp_path / "backup")
+        unreadable_keys(node, values)
+        node.kill()
+        assert not check_start_and_recovery(node, values, kind, tmp_path) or was_reported, (kind, harm)
+
+
+@pytest.fixture
+def filled(make_cluster):
+    """Returns a node, its values, and for `k3` and `k9` the tables that hold nothing else."""
+    node = make_cluster(size=1, settings=SETTINGS).start().nodes[0]
+    dice, values, tables = random.Random(1), {}, {}
+    for key in (f"k{number}" for number in range(12)):
+        before = set(tables_of(node, sizes=False))
+        values[key] = put(node, key, dice)
+        if key in ("k2", "k3", "k8", "k9", "k11"):
+            snapshot(node)
+        if key in ("k3", "k9"):
+            (tables[key],) = set(tables_of(node, sizes=False)) - before
+    return node, values, tables
+
+
+def test_a_damaged_length_in_the_manifest_costs_no_table(filled, tmp_path):
+    node, values, _ = filled
+    node.kill()
+    (manifest,) = KINDS["manifest"](node)
+    content, offset = manifest.read_bytes(), 0
+    for _ in range(8):  # a record begins with a checksum of four bytes, its length of two, and its type
+        offset += 7 + int.from_bytes(content[offset + 4:offset + 6], "little")
+    flip(manifest, offset + 5, 6)
+    before = stored_files(node)
+    assert node.start().process.wait(30) == 3 and stored_files(node) == before
+    assert "troupe recover" in node.process.log()
+    assert not lost_keys(recover(node, tmp_path)) and served(node) == values
+
+
+def test_recover_saves_all_but_the_key_whose_patch_stops_every_start(filled, tmp_path):
+    node, values, tables = filled
+    # The replay has to know that this compare held, or the revisions after it would differ.
+    swap = {"compare": [{"key": "k9", "target": "value", "op": "==", "value": values["k9"]}],
+            "success": [{"put": {"key": "k9", "value": "swapped"}}]}
+    assert node.request("POST", "/v1/txn", json.dumps(swap), JSON).json()["succeeded"]
+    node.kill()
+    flip(tables["k3"], 100)
+    node.start().wait_ready()
+    with contextlib.suppress(OSError, http.client.HTTPException):
+        node.request("PATCH", "/v1/kv/k3", b'{"a":1}', PATCH)
+    assert node.process.wait(30) == 3 and node.start().process.wait(30) == 3
+    flip(tables["k9"], 100)
+    assert "11 keys" in troupe("recover", "--data-dir", node.data_dir, "--backup", tmp_path / "saved")
+    assert "exists" in troupe("recover", "--data-dir", node.data_dir, "--backup", tmp_path / "saved", code=2)
+    assert "11 keys" in troupe("backups", "verify", tmp_path / "saved")
+    report = recover(node, tmp_path)
+    assert lost_keys(report) == {"k3"} and "nothing is lost" not in report
+    del values["k3"]
+    assert served(node) == values | {"k9": "swapped"}
+
+
+def test_damage_in_deleted_values_stops_nothing(filled):
+    node, values, tables = filled
+    flip(tables["k3"], 100)
+    for number in range(10):
+        assert node.request("DELETE", f"/v1/kv/k{number}").status == 200
+
+    def has_erased_it():
+        node.request("PUT", "/v1/kv/small", b"1", JSON)
+        node.request("POST", "/v1/snapshot")
+        return not tables["k3"].exists()
+
+    wait_until(has_erased_it, 60, node.process.log)
+    node.kill()
+    node.start().wait_ready()
+    later = put(node, "k0", random.Random(2))
+    snapshot(node)
+    assert served(node) == {"k0": later, "k10": values["k10"], "k11": values["k11"]}

@@ -1,14 +1,16 @@
 """Nodes with their values in RocksDB."""
 
+import contextlib
 import json
 import random
 import re
+import signal
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from support.cluster import program
+from support.cluster import http_connection, program
 from support.deadline import wait_until
 
 ON_DISK = 'values = "disk"\nvalue_cache_bytes = "4KiB"\n'
@@ -103,6 +105,13 @@ def test_the_first_line_of_the_log_has_the_quota_of_the_disk(node):
     wait_until(lambda: node.status()["memory"]["quota_bytes"] == quota, 30, "it counts")
 
 
+def status_of_answer(connection):
+    with contextlib.closing(connection):
+        answer = connection.getresponse()
+        answer.read()
+        return answer.status
+
+
 @pytest.mark.parametrize("work", ["replay", "ranges", "transactions", "writing transactions", "etcd"])
 def test_more_data_than_memory_is_read_within_the_limit(make_cluster, work):
     settings = {"storage": {"values": "disk"}, "limits": {"memory_limit_bytes": "160MiB"}}
@@ -117,13 +126,15 @@ def test_more_data_than_memory_is_read_within_the_limit(make_cluster, work):
             answers = set(pool.map(lambda n: node.request("GET", f"/v1/kv?start=big{n}", timeout=60).status, range(64)))
         assert 200 in answers and answers <= {200, 429, 503}
     elif work.endswith("transactions"):
-        def read_ten(first):
+        connections = [http_connection(node.http_port, 60) for _ in range(64)]
+        node.process.halt()  # so that all arrive together
+        for first, connection in enumerate(connections):
             operations = [{"get": {"key": f"big{first * 3 + n}"}} for n in range(10)]
             operations += [{"put": {"key": "small", "value": 1}}] if work.startswith("writing") else []
-            return node.request("POST", "/v1/txn", json.dumps({"success": operations}), JSON, timeout=60).status
-
+            connection.request("POST", "/v1/txn", json.dumps({"success": operations}), JSON)
+        node.process.popen.send_signal(signal.SIGCONT)
         with ThreadPoolExecutor(64) as pool:
-            answers = set(pool.map(read_ten, range(64)))
+            answers = set(pool.map(status_of_answer, connections))
         assert 200 in answers and answers <= {200, 429, 503}
     else:
         done = subprocess.run(["etcdctl", "--endpoints", node.etcd_address, "--command-timeout=60s", "get", "--prefix",

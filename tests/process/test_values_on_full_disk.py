@@ -47,7 +47,7 @@ def check(node, possible):
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_nothing_is_lost_and_deleting_frees_the_volume(node, seed):
+def test_nothing_is_lost_wherever_the_volume_fills(node, seed):
     dice = random.Random(seed)
     possible = {f"k{number}": [dice.randbytes(100_000)] for number in range(300)}
     for key, (value,) in possible.items():
@@ -71,13 +71,28 @@ def test_nothing_is_lost_and_deleting_frees_the_volume(node, seed):
         node.wait_ready(60)
         insist(node, "PUT", "probe", bytes(1_000))
         check(node, possible)
-    # The remaining values of a table do not fit beside it, but whole tables go without any space.
+
+
+def test_deleting_frees_a_volume_that_has_no_room_to_rewrite_an_extent(node):
+    dice = random.Random(1)
+    for number in range(400):
+        insist(node, "PUT", f"k{number}", dice.randbytes(100_000))
+    assert node.request("POST", "/v1/snapshot").status == 200
+    wait_until(lambda: node.metrics()["troupe_values_disk_bytes"] > 40_000_000, 30, "all values are written")
     leave_free(node, 600_000)
-    for keys in (list(possible)[::3], possible):
-        for key in keys:
-            insist(node, "DELETE", key)
+
+    def has_shrunk_to(size):
+        is_taken(node, "DELETE", "none")
         node.request("POST", "/v1/snapshot", timeout=15)
-    for number in range(200):
+        return node.metrics()["troupe_values_disk_bytes"] < size
+
+    for number in range(400):
+        if number % 5 < 2:
+            insist(node, "DELETE", f"k{number}")
+    wait_until(lambda: has_shrunk_to(30_000_000), 60, node.process.log, pause_max=1)
+    for number in range(400):
+        insist(node, "DELETE", f"k{number}")
+    for number in range(300):
         insist(node, "PUT", f"new{number}", dice.randbytes(100_000))
 
 

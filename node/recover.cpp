@@ -102,6 +102,15 @@ result<value_losses> apply_all(const surveyed_folder& f, opened_data& data) {
   return salvage ? salvage->finish() : value_losses{};
 }
 
+/// Does the same again, and fails if other keys are lost than those that survey() has reported.
+result<void> apply_as_surveyed(const surveyed_folder& f, opened_data& data) {
+  const auto losses = apply_all(f, data);
+  if (!losses) return losses.error();
+  if (losses->keys == f.losses.keys && losses->vectors == f.losses.vectors) return {};
+  return error{errc::io_error,
+               f.path + ": other values are unreadable now; copy the directory to another disk"};
+}
+
 /// Prepares the output folder: removes the files of an interrupted recovery, and refuses a folder that
 /// contains anything else.
 result<void> make_empty(file_system& files, const storage::data_folder& folder) {
@@ -369,7 +378,7 @@ result<recovered_folder> rebuild(file_system& files, const std::vector<surveyed_
   if (!data) return data.error();
   // Snapshots contain only committed entries. For entries after the snapshot the log does not tell.
   const auto certain = data->state->revision();
-  if (auto applied = apply_all(from, *data); !applied) return applied.error();
+  if (auto applied = apply_as_surveyed(from, *data); !applied) return applied.error();
   auto earlier = read_recoveries(files, from.path);
   if (!earlier) return earlier.error();
   const initial_state begin{*data->state, certain, std::max(from.state.term, from.last_term) + 1,
@@ -386,7 +395,7 @@ result<recovered_folder> save_as_backup(file_system& files, const surveyed_folde
   if (!data) return data.error();
   auto& state = *data->state;
   const auto certain = state.revision();
-  if (auto applied = apply_all(from, *data); !applied) return applied.error();
+  if (auto applied = apply_as_surveyed(from, *data); !applied) return applied.error();
   const auto first = first_number_after(state, order.above);
   if (!first) return first.error();
   const storage::renumbering numbers{index_t{*first}, revision_t{*first}, certain};

@@ -57,6 +57,7 @@ result<value_losses> value_salvage::finish() {
   for (const auto& key : losses_.vectors)
     state_.discard_vectors(key);
   if (auto deleted = delete_lost_keys(); !deleted) return deleted.error();
+  values_.end_stand_ins();
   // Damage in garbage alone keeps no node from working.
   if (losses_.any())
     for (const auto& [path, why] : values_.damage())

@@ -142,6 +142,9 @@ result<blob> salvaged_values::read(const value_reference& value, value_use) {
   }
   auto found = tables_->find(value);
   if (!found || !found->empty()) return found;
+  if (!gives_stand_ins_)
+    return error{errc::io_error,
+                 directory_ + ": a value can no longer be read; copy the directory to another disk"};
   ++failed_reads_;
   for (const auto& candidate : candidates_)
     if (is_value(candidate, value)) return candidate;

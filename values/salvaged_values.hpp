@@ -29,6 +29,8 @@ public:
 
   /// Until the next call, read() takes one of these for a lost value of the same size and checksum.
   void suggest(std::vector<blob> candidates);
+  /// From now on read() fails for a lost value. A failing disk may lose one that it has given before.
+  void end_stand_ins() { gives_stand_ins_ = false; }
   bool has_stand_in(std::string_view bytes) const { return bytes.find(marker_) != std::string_view::npos; }
   /// Counts the reads that no table could answer, and those of them that got a stand-in.
   std::uint64_t failed_reads() const { return failed_reads_; }
@@ -48,6 +50,7 @@ private:
   std::vector<blob> candidates_;
   std::vector<value_reference> restored_;
   std::map<std::string, std::string> damage_;
+  bool gives_stand_ins_ = true;
   std::uint64_t failed_reads_ = 0;
   std::uint64_t stand_ins_ = 0;
   std::uint64_t handles_ = 0;

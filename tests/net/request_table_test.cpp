@@ -83,6 +83,13 @@ TEST_F(request_table_test, full_memory_truncates_results_unless_they_are_needed)
   EXPECT_EQ(std::get<command_result>(replies.at(1)), applied);
 }
 
+TEST_F(request_table_test, a_caller_that_needs_all_results_never_gets_those_that_storage_has_truncated) {
+  command_result applied;
+  applied.truncated = true;
+  answer(submit(write_request{}, {.whole_answer = true}), applied);
+  EXPECT_EQ(last_refusal(), refusal_kind::outcome_unknown);
+}
+
 TEST_F(request_table_test, refuses_at_once_while_it_is_closed) {
   table.close();
   submit(write_request{});

@@ -198,7 +198,7 @@ PRINTED_BY_A_RELEASE = {
     ("command/health.cpp", "directory"),
     ("command/health.cpp", "reachable, unreachable"),
     ("config/start_line.cpp", "directory"),
-    ("node/recover_main.cpp", "after"),
+    ("node/recover_report.cpp", "after"),
     ("node/recover_main.cpp", "directory"),
 }
 

@@ -221,6 +221,8 @@ public:
 
   result<std::unique_ptr<file_lock>> lock(const std::string& path) override {
     auto fd = retry([&] { return ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640); });
+    // The kernel makes a failing volume read-only, and `troupe recover` still has to read it.
+    if (fd < 0 && errno == EROFS) fd = retry([&] { return ::open(path.c_str(), O_RDONLY | O_CLOEXEC); });
     if (fd < 0) return os_error(errno, "open", path);
     auto held = std::make_unique<real_lock>(fd);
     if (retry([&] { return ::flock(fd, LOCK_EX | LOCK_NB); }) != 0) {

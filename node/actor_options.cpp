@@ -49,6 +49,7 @@ raft_options options_of_raft(node_parts& p) {
   auto& c = *p.config;
   raft_options o;
   o.core = core_settings(c.raft);
+  o.core.expects_read_replicas = c.read_replicas.allow;
   // A replay holds these entries several times, and with values on disk the log may exceed the memory.
   if (c.storage.values_on_disk)
     o.core.unapplied_bytes_max = std::min(c.raft.unapplied_bytes, c.limits.memory_limit_bytes / 32);

@@ -299,13 +299,15 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
                                                 ". Replace this node; if no majority is left without it, see "
                                                 "`troupe recover` in docs/operate/recovery.md"};
   if (!log && log.error().code == errc::disk_full)
-    return refused(log.error().detail + "; the log needs " +
-                   config::format_size(options.reserve_bytes + 2 * options.segment_bytes) +
-                   " of free space ([storage] reserve_bytes and twice segment_bytes)");
+    return refused(
+        log.error().detail + "; the log needs " +
+        config::format_size(options.reserve_bytes + 2 * options.segment_bytes) +
+        " of free space ([storage] reserve_bytes and twice segment_bytes, and more with values on disk)");
   if (!log) return start_failure(log.error());
   out.log = std::move(*log);
   out.notes += found.notes;
   out.missing = found.missing;
+  out.covered_damage = found.covered_damage;
 
   if (auto agreed = reconcile(*out.log, found, snapshot); !agreed) return start_failure(agreed.error());
   out.last_term = found.tail.empty() ? snapshot.term : found.tail.back().term;

@@ -57,6 +57,7 @@ struct opened_data {
   std::vector<std::string> recoveries; ///< audit lines of `troupe recover` or `troupe restore`; empty: the
                                        ///< folder was not rebuilt
   std::string missing = {};            ///< with also_lost_log: where the log is damaged and what it has lost
+  std::string covered_damage = {};     ///< This is recovered_log::covered_damage.
   replica_state replica = replica_state::agrees; ///< by the last comparison
   std::shared_ptr<value_cache> values = {};      ///< null: all are in memory
   std::shared_ptr<salvaged_values> salvaged =

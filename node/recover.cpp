@@ -316,10 +316,11 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder,
     out.notes += "ITS DATA DIFFERS FROM THAT OF THE MAJORITY; prefer another directory. ";
   else if (opened->replica == replica_state::differs)
     out.notes += "Its data has differed from that of another node, and no majority has said which is right. ";
-  if (!opened->salvaged) return out;
-  auto losses = apply_all(out, *opened);
+  auto losses = opened->salvaged ? apply_all(out, *opened) : value_losses{};
   if (!losses) return losses.error();
   out.losses = *std::move(losses);
+  if (!opened->covered_damage.empty())
+    out.losses.damage.push_back("the node does not start: " + opened->covered_damage);
   return out;
 }
 

@@ -52,8 +52,8 @@ struct surveyed_folder {
 };
 
 /// Locks and reads one folder, with all its values on disk. errc::locked: a process is using it.
-/// errc::corrupt: damaged before the newest segment of the log, so that no consistent state is left.
-/// errc::foreign, errc::not_found: not the folder of a node that has been in a cluster.
+/// errc::corrupt: damaged between the snapshot and the newest segment of the log, so that no consistent state
+/// is left. errc::foreign, errc::not_found: not the folder of a node that has been in a cluster.
 result<surveyed_folder> survey(file_system& files, const std::string& folder,
                                std::shared_ptr<value_pool> spilled = {});
 

@@ -41,7 +41,7 @@ void show_effect_of(const surveyed_folder& best) {
   if (!losses.keys.empty())
     std::printf("KEYS ARE LOST: the values of %zu cannot be read. All other keys can be saved.\n",
                 losses.keys.size());
-  else if (losses.any())
+  else if (losses.any() && best.missing.empty())
     std::printf("Its files are damaged, but the value of every key can be saved.\n");
   if (!losses.vectors.empty())
     std::printf(
@@ -51,9 +51,9 @@ void show_effect_of(const surveyed_folder& best) {
   if (losses.first_guessed)
     std::printf(
         "Log entry %llu needs a lost value, and is applied as if that were an empty JSON object. If it had\n"
-        "another outcome, so may have the conditional writes in the %llu entries after it.\n",
+        "another outcome, so may have any conditional write after it. The log ends with entry %llu.\n",
         static_cast<unsigned long long>(losses.first_guessed.value),
-        static_cast<unsigned long long>(best.last - losses.first_guessed));
+        static_cast<unsigned long long>(best.last.value));
 }
 
 } // namespace
@@ -83,7 +83,7 @@ void show(const surveyed_folder& f) {
 void show(const recovery_plan& plan, const surveyed_folder& best) {
   std::printf("\n%zu of %zu voters are here; a majority is %zu.\n", plan.voters_found, plan.voters,
               plan.voters / 2 + 1);
-  if (best.losses.any()) std::printf("A directory with damaged values does not count.\n");
+  if (best.losses.any()) std::printf("A damaged directory does not count.\n");
   std::printf("The most complete log is that of %s in %s.\n", best.node.name.c_str(), best.path.c_str());
   if (!best.missing.empty())
     std::printf("WRITES ARE MISSING: its end is damaged, and a new cluster gets the entries up to %llu.\n",

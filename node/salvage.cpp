@@ -54,6 +54,7 @@ void value_salvage::apply(const entry& e) {
 result<value_losses> value_salvage::finish() {
   values_.suggest({});
   find_losses();
+  if (auto checked = check_history(); !checked) return checked.error();
   for (const auto& key : losses_.vectors)
     state_.discard_vectors(key);
   if (auto deleted = delete_lost_keys(); !deleted) return deleted.error();
@@ -77,6 +78,17 @@ void value_salvage::find_losses() {
     }
     from = std::move(found.next);
   }
+}
+
+/// Reads the values that find_losses() has left. A node needs them for a backup or a snapshot for a follower.
+result<void> value_salvage::check_history() {
+  const auto failed_reads = values_.failed_reads();
+  for (const auto& value : values_.unread())
+    if (const auto read = values_.read(value, value_use::once); !read) return read.error();
+  if (values_.failed_reads() != failed_reads)
+    losses_.damage.emplace_back(
+        "earlier values in the history cannot be read, so the node cannot make a backup");
+  return {};
 }
 
 result<void> value_salvage::delete_lost_keys() {

@@ -37,6 +37,7 @@ public:
 
 private:
   void find_losses();
+  result<void> check_history();
   result<void> delete_lost_keys();
 
   storage::state_machine& state_;

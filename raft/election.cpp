@@ -36,11 +36,12 @@ void fsm::follow(const node_id& leader) {
   TROUPE_ASSERT(!leader_ || leader_ == leader, "two leaders in one term");
   if (!leader_) {
     leader_ = leader;
+    election_.is_first = false;
     note(event_kind::became_follower, leader);
-    election_timeout_ =
+    election_.timeout =
         static_cast<unsigned>(random_.between(limits_.election_ticks_min, limits_.election_ticks_max));
   }
-  election_ticks_ = 0;
+  election_.ticks = 0;
 }
 
 void fsm::campaign() {
@@ -62,17 +63,18 @@ void fsm::campaign() {
 }
 
 void fsm::become_candidate(bool transferred) {
-  // If the only voter is put back to an earlier state, it would lead the same terms again, and its read
-  // replicas could not tell the new entries from those that they have. So it skips a random number of terms.
+  // Voters that are put back to an earlier state would lead the same terms again, and a read replica could
+  // not tell the new entries from those that it has. So the first election skips a random number of terms.
   constexpr std::uint64_t skipped_terms_max = 10'000;
   const bool skips =
-      is_quorum({self_}) && std::ranges::any_of(log_.members().members, is_read_replica, &member::storage);
+      election_.is_first && (limits_.expects_read_replicas ||
+                             std::ranges::any_of(log_.members().members, is_read_replica, &member::storage));
   set_hard_state({state_.term + 1 + (skips ? random_.between(0, skipped_terms_max) : 0), self_});
   role_ = candidate_role{};
   note(event_kind::became_candidate, {}, transferred ? event_reason::transferred : event_reason::none);
-  election_ticks_ = 0;
+  election_.ticks = 0;
   // Repeat an election without a winner sooner than followers time out: there is no leader to disturb.
-  election_timeout_ = static_cast<unsigned>(
+  election_.timeout = static_cast<unsigned>(
       random_.between(std::max(1u, limits_.election_ticks_min / 2), limits_.election_ticks_min));
   for (auto& m : log_.members().members)
     if (m.voter && m.id != self_)
@@ -89,6 +91,7 @@ void fsm::grant_own_vote() {
 void fsm::become_leader() {
   TROUPE_ASSERT(durability_.state_is_durable(), "leads in a term that may be forgotten");
   leader_ = self_;
+  election_.is_first = false;
   leader_role role{lease_us()};
   role.first_own = log_.last_index() + 1;
   role_ = std::move(role);
@@ -103,10 +106,10 @@ void fsm::become_leader() {
 }
 
 void fsm::restart_election_timer() {
-  election_ticks_ = 0;
-  election_timeout_ =
+  election_.ticks = 0;
+  election_.timeout =
       static_cast<unsigned>(random_.between(limits_.election_ticks_min, limits_.election_ticks_max));
-  if (promise_ticks_ > 0) election_timeout_ = std::max(election_timeout_, earliest_campaign());
+  if (promise_ticks_ > 0) election_.timeout = std::max(election_.timeout, earliest_campaign());
 }
 
 /// Ticks until this node may campaign, plus a random number, because the promises of others may expire at the
@@ -142,7 +145,7 @@ void fsm::extend_promise(std::uint32_t length_us) {
 
 /// Whether this node is the leader, or has heard one within the shortest election time-out.
 bool fsm::hears_leader() const {
-  return leader_ && (leader_ == self_ || election_ticks_ < limits_.election_ticks_min);
+  return leader_ && (leader_ == self_ || election_.ticks < limits_.election_ticks_min);
 }
 
 /// Whether a log that ends with this entry is at least as complete as this node's log (paper §5.4.1).

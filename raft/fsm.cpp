@@ -62,8 +62,8 @@ void fsm::tick(std::int64_t clock_ms) {
   // Votes and requests for votes leave only after the sync, however long it takes.
   if (!leader_ && !durability_.state_is_durable()) return;
   // A node that installs a snapshot cannot lead, because its log is about to be replaced.
-  const auto patience = election_timeout_ + (reluctant_ ? 4 * limits_.election_ticks_max : 0);
-  if (++election_ticks_ < patience || !may_elect() || receiver_.installing()) return;
+  const auto patience = election_.timeout + (reluctant_ ? 4 * limits_.election_ticks_max : 0);
+  if (++election_.ticks < patience || !may_elect() || receiver_.installing()) return;
   if (may_campaign()) return campaign();
   if (!leader_) return;
   // A learner forgets a silent leader too, or its clients would stay. It keeps its part of a snapshot.
@@ -243,7 +243,7 @@ void fsm::unreachable(const node_id& peer) {
     become_follower(state_.term, {});
     // The leader's process has probably ended, so campaign soon. If it has not, the pre-vote prevents an
     // election.
-    election_timeout_ = earliest_campaign();
+    election_.timeout = earliest_campaign();
   }
 }
 

@@ -263,9 +263,12 @@ private:
   read_index_requests read_index_requests_;
   index_t commit_; ///< known to be committed; never above log_.last_index()
   log_clock log_time_;
-  unsigned election_ticks_ = 0;   ///< since this node last heard a leader, voted or campaigned
-  unsigned election_timeout_ = 0; ///< campaign when election_ticks_ reaches it
-  unsigned promise_ticks_ = 0;    ///< until a lease promise expires: no votes and no campaigns before
+  struct {
+    unsigned ticks = 0;   ///< since this node last heard a leader, voted or campaigned
+    unsigned timeout = 0; ///< campaign when `ticks` reaches it
+    bool is_first = true; ///< This process has not known a leader yet.
+  } election_;
+  unsigned promise_ticks_ = 0; ///< until a lease promise expires: no votes and no campaigns before
   feature_level level_ = feature_level_first; ///< in force
   bool reluctant_ = false;
   std::vector<envelope> held_; ///< until the hard state is durable; at most one a receiver and kind

@@ -55,8 +55,8 @@ std::string foreign_folder(const std::string& data_folder, const cluster_id& clu
 std::string replica_of_another_cluster(const member& node, const cluster_id& cluster) {
   return "the read replica " + name(node) + " has the data of cluster " + cluster.to_string() +
          ", but its voters are in another one. If they were restored or recovered, stop the read replica, "
-         "delete "
-         "its data directory, and start it again";
+         "delete its data directory, and start it again. If it may have writes that they lack, save those "
+         "first with `troupe recover --backup`";
 }
 
 std::string acceptance_lost(const member& self, const std::string& address) {
@@ -142,12 +142,9 @@ std::string lost_log(const member& node, const membership& known) {
     return "the log of the read replica " + node.id.name + " contradicts that of cluster " +
            known.cluster.to_string() +
            ", so it stops, and keeps its data directory. If the voters were put back to an earlier state, "
-           "that may "
-           "hold the only copy of later writes: `troupe recover --data-dir` saves them as a backup or a new "
-           "cluster "
-           "(docs/operate/read-replicas.md). To discard them, or if its own disk has lost entries, start it "
-           "with an "
-           "empty directory";
+           "that may hold the only copy of later writes: `troupe recover --data-dir` saves them as a backup "
+           "or a new cluster (docs/operate/read-replicas.md). To discard them, or if its own disk has lost "
+           "entries, start it with an empty directory";
   return "the disk of " + node.id.name + " has lost entries of the log that " + node.id.name +
          " had acknowledged as durable to the leader of cluster " + known.cluster.to_string() +
          ", so neither its acknowledgements nor its votes can be trusted: check the disk, start the node "

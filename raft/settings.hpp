@@ -29,6 +29,8 @@ struct settings {
   std::int64_t lease_promise_us = 0;
   /// The lease is safe if no voter's clock runs faster than the leader's by more than so many thousandths.
   unsigned lease_drift_permille = 10;
+  /// Read replicas may have joined although the log names none, because it may have been put back.
+  bool expects_read_replicas = false;
 
   /// The entries of one append message: at most so many bytes, or one larger entry.
   std::size_t append_bytes_max = std::size_t{1} << 20;

@@ -118,14 +118,24 @@ salvaged_values::~salvaged_values() = default;
 result<blob> salvaged_values::restore(const value_reference& value) {
   const std::lock_guard lock{mutex_};
   restored_.push_back(value);
+  unread_numbers_.insert(value.number);
   if (handles_++ == 0) self_ = shared_from_this();
   return value_handle::make(*this, value, 0);
 }
 
-void salvaged_values::release(const value_handle&) noexcept {
+void salvaged_values::release(const value_handle& handle) noexcept {
   std::shared_ptr<salvaged_values> last; // is destroyed after the lock
   const std::lock_guard lock{mutex_};
+  unread_numbers_.erase(handle.number);
   if (--handles_ == 0) last = std::move(self_);
+}
+
+std::vector<value_reference> salvaged_values::unread() {
+  const std::lock_guard lock{mutex_};
+  std::vector<value_reference> found;
+  for (const auto& value : restored_)
+    if (unread_numbers_.contains(value.number)) found.push_back(value);
+  return found;
 }
 
 void salvaged_values::suggest(std::vector<blob> candidates) {
@@ -140,6 +150,7 @@ result<blob> salvaged_values::read(const value_reference& value, value_use) {
     if (auto added = listed->add_all_in(directory_); !added) return added.error();
     tables_ = std::move(listed);
   }
+  unread_numbers_.erase(value.number);
   auto found = tables_->find(value);
   if (!found || !found->empty()) return found;
   if (!gives_stand_ins_)

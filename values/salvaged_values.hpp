@@ -7,6 +7,7 @@
 
 #include <map>
 #include <mutex>
+#include <set>
 #include <vector>
 
 namespace troupe {
@@ -37,6 +38,8 @@ public:
   std::uint64_t stand_ins() const { return stand_ins_; }
   /// Returns the arguments of restore().
   const std::vector<value_reference>& restored() const { return restored_; }
+  /// Returns those of them that the state still has, and that nobody has read.
+  std::vector<value_reference> unread();
   /// Returns the first error of each damaged table that was met, by its path.
   const std::map<std::string, std::string>& damage() const { return damage_; }
 
@@ -49,6 +52,7 @@ private:
   std::unique_ptr<table_set> tables_; ///< They are listed at the first read.
   std::vector<blob> candidates_;
   std::vector<value_reference> restored_;
+  std::set<std::uint64_t> unread_numbers_;
   std::map<std::string, std::string> damage_;
   bool gives_stand_ins_ = true;
   std::uint64_t failed_reads_ = 0;

@@ -116,7 +116,7 @@ result<blob> value_cache::read(const value_reference& value, value_use use) {
   lock.lock();
   if (!bytes) {
     ++usage_.failed_reads;
-    return error{errc::io_error, "a value on disk cannot be read: " + bytes.error().detail};
+    return error{errc::io_error, std::string{unreadable_value_text} + bytes.error().detail};
   }
   if (use == value_use::repeated) recent_.add({value.number, *bytes});
   evict();

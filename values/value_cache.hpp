@@ -13,6 +13,9 @@
 
 namespace troupe {
 
+/// The error of a value that the store has lost begins with this text.
+inline constexpr std::string_view unreadable_value_text = "a value on disk cannot be read: ";
+
 struct value_cache_options {
   std::uint64_t cache_bytes = 16 << 20;
   /// tend() writes when so many bytes wait.

@@ -71,7 +71,7 @@ void disk_health::set_full(bool full, std::string_view why) {
     spdlog::error("log: no space for the next segment, refusing writes until there is: {}. It needs {} MiB "
                   "free, and has {}; "
                   "even an empty node needs a volume of more than {} MiB ([storage] reserve_bytes and twice "
-                  "segment_bytes)",
+                  "segment_bytes, and more with values on disk)",
                   why, needed_mib(1), disk.free_space() >> 20, needed_mib(2));
   else
     spdlog::info("log: there is space again");

@@ -42,6 +42,12 @@ void snapshot_sending::read_backup(const backup_read& asked) {
   const auto snapshot =
       begins && newest ? newest->meta.index : open_.backups.snapshot_of(asked.request.transfer);
   auto part = open_.backups.read(ctx_.files, newest, asked.request, asked.silent, ctx_.memory->values);
+  // The node can serve all other keys, and `troupe backup` is what its operator is told to try first.
+  if (!part && part.error().detail.starts_with(unreadable_value_text)) {
+    open_.backups.close(snapshot);
+    part = refusal{refusal_kind::not_possible, 0,
+                   part.error().detail + "; back up another node, or stop this one and run `troupe recover`"};
+  }
   if (!part) {
     kept_.read_failed(snapshot, part.error());
     if (!is_snapshot_damage(part.error())) return;

@@ -267,9 +267,16 @@ result<void> column::check_agreement(column_type stored) {
 }
 
 /// Fails if some cells give their stored values by the reading of the column, and others by the opposite one.
-result<void> column::check_one_reading(const stored_column& stored) {
+result<void> column::check_one_reading(const stored_column& stored, std::vector<std::string>& warnings) {
   const auto conflict = stored.conflict_in(reading_);
   if (!conflict) return {};
+  if (conflict->is_outvoted) {
+    warnings.push_back("column " + in_quotes(name_) + " is read as " + std::string{to_string(type())} +
+                       ", so " + in_quotes(conflict->other_cell) +
+                       " counts as corrected; it would keep its stored value as " +
+                       std::string{to_string(other_reading_of(type()))});
+    return {};
+  }
   const auto remedy = conflict->has_one_reading ? type() : column_type::text;
   question_ = {
       "column " + in_quotes(name_) + " contradicts the stored records: " + in_quotes(conflict->cell) +
@@ -311,7 +318,7 @@ result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings,
     reading_ = *kept;
   }
   if (stored != nullptr && (!given_ || given_ == column_type::date))
-    if (auto agrees = check_one_reading(*stored); !agrees) return agrees;
+    if (auto agrees = check_one_reading(*stored, warnings); !agrees) return agrees;
   if (const auto others = misfits(type()); !given_ && others.count > 0)
     warnings.push_back(but_for(others) + "; such cells stay text, which comparisons do not find. " +
                        type_flag(name_, column_type::text) + " keeps the whole column as text");

@@ -86,7 +86,7 @@ private:
   std::string but_for(const tally& others) const;
   result<void> decide_by_cells(usual_mark mark, std::vector<std::string>& warnings);
   result<void> check_agreement(column_type stored);
-  result<void> check_one_reading(const stored_column& stored);
+  result<void> check_one_reading(const stored_column& stored, std::vector<std::string>& warnings);
 
   std::string name_;
   std::optional<column_type> given_;

@@ -126,9 +126,9 @@ std::optional<stored_column::conflict> stored_column::conflict_in(const cell_rea
       opposing.push_back(&one);
       if (!fits) misfit = &one;
     }
-  if (supporting.empty() || (misfit == nullptr && opposing.size() < supporting.size())) return std::nullopt;
+  if (supporting.empty() || opposing.empty()) return std::nullopt;
   return conflict{supporting.front()->cell, (misfit != nullptr ? misfit : opposing.front())->cell,
-                  misfit == nullptr};
+                  misfit == nullptr, misfit == nullptr && opposing.size() < supporting.size()};
 }
 
 bool stored_column::has_two_readings(const cell_reading& reading) const {

@@ -38,9 +38,10 @@ public:
     std::string cell;       ///< This one needs the reading that was asked about.
     std::string other_cell; ///< This one needs the other decimal mark, or the other order of day and month.
     bool has_one_reading = false; ///< It is false if no reading fits both cells.
+    /// Both readings fit all such cells, and more support the one that was asked about. So the others are
+    /// probably corrections.
+    bool is_outvoted = false;
   };
-  /// Returns such cells if they leave open which rows have stayed the same. A few cells that both readings
-  /// fit, among more that support `reading`, count as corrections.
   std::optional<conflict> conflict_in(const cell_reading& reading) const;
 
 private:

@@ -69,6 +69,9 @@ struct recovered_log {
   bool torn_tail = false;
   std::string notes;   ///< what was cut off or removed, for the operator's log
   std::string missing; ///< with wal_options::salvage: where the log is damaged, and what it has lost
+  /// With wal_options::salvage, this is damage that keeps a node from starting, in entries that the snapshot
+  /// has.
+  std::string covered_damage;
 };
 
 struct recovered_files;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <deque>
 #include <optional>
+#include <span>
 #include <utility>
 
 namespace troupe::storage {
@@ -397,6 +398,18 @@ result<recovered_files> recover_without(const segment_info& newest, const error&
   return rest;
 }
 
+/// Salvages a log with a damaged older segment, which is the last of `older`, if the snapshot has its
+/// entries.
+result<recovered_files> recover_after(std::span<const segment_info> older, const error& why, file_system& fs,
+                                      const wal_options& options, recovered_log& out) {
+  for (const auto& segment : older)
+    if (auto removed = fs.remove(segment.path); !removed) return removed.error();
+  auto rest = recover(fs, options, out);
+  if (!rest && rest.error().code == errc::corrupt) return why;
+  out.covered_damage = why.detail;
+  return rest;
+}
+
 } // namespace
 
 result<recovered_files> recover(file_system& fs, const wal_options& options, recovered_log& out) {
@@ -412,14 +425,19 @@ result<recovered_files> recover(file_system& fs, const wal_options& options, rec
     const bool is_newest = i + 1 == files->chain.size();
     auto read = log.segment(files->chain[i], is_newest);
     if (read) continue;
-    if (!options.salvage || !is_newest || i == 0 || read.error().code != errc::corrupt) return read.error();
+    if (!options.salvage || read.error().code != errc::corrupt) return read.error();
+    if (!is_newest)
+      return recover_after(std::span{files->chain}.first(i + 1), read.error(), fs, options, out);
+    if (i == 0) return read.error();
     return recover_without(files->chain[i], read.error(), fs, options, out);
   }
   const auto mark = read_watermark(fs, options, out.notes);
   if (!mark) return mark.error();
   if (auto whole = log.check_end(*mark, out); !whole) return whole.error();
-  if (options.salvage)
+  if (options.salvage) {
+    if (auto complete = log.check_complete(); !complete) out.covered_damage = complete.error().detail;
     if (auto continued = log.continue_from(*options.salvage); !continued) return continued.error();
+  }
   if (auto complete = log.check_complete(); !complete) return complete.error();
   if (auto repaired = log.repair(out); !repaired) return repaired.error();
   if (auto removed = remove_leftovers(fs, options.folder, *files, out.notes); !removed)

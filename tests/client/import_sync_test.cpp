@@ -172,6 +172,12 @@ TEST_F(import_sync, a_reading_that_rests_on_one_cell_gets_a_warning) {
   EXPECT_THAT(warnings_, HasSubstr("corrected instead, repeat the sync with --type v=date-dmy"));
 }
 
+TEST_F(import_sync, a_cell_that_changes_because_the_others_were_respelt_gets_a_warning) {
+  begin_with({"03/20/2024", "03/04/2024", "05/06/2024"});
+  EXPECT_THAT(sync_cells({"20/03/2024", "04/03/2024", "05/06/2024"}), HasSubstr("1 changed"));
+  EXPECT_THAT(warnings_, HasSubstr(R"("05/06/2024" counts as corrected)"));
+}
+
 TEST_F(import_sync, a_list_keeps_its_separator) {
   types_ = {{"v", column_type::list}};
   begin_with({"a,b", "c"});

@@ -16,8 +16,9 @@ import pytest
 from support.deadline import wait_until
 from test_values_on_disk import JSON, kinds, troupe
 
-SETTINGS = {"storage": {"values": "disk", "value_cache_bytes": "16KiB", "segment_bytes": "64KiB", "reserve_bytes": "128KiB",
-                        "snapshot_keep_entries": 0, "history_keep_time": "1s", "history_keep_revisions": 1},
+SETTINGS = {"storage": {"values": "disk", "value_cache_bytes": "16KiB", "segment_bytes": "64KiB",
+                        "reserve_bytes": "128KiB", "snapshot_keep_entries": 0, "history_keep_time": "1s",
+                        "history_keep_revisions": 1},
             "search": {"prefixes": ["none/"]}}
 PATCH = {"Content-Type": "application/merge-patch+json"}
 FIRST_SEED = int(os.environ.get("TROUPE_SEED", 1))
@@ -217,6 +218,43 @@ def test_recover_saves_all_but_the_key_whose_patch_stops_every_start(filled, tmp
     assert lost_keys(report) == {"k3"} and "nothing is lost" not in report
     del values["k3"]
     assert served(node) == values | {"k9": "swapped"}
+
+
+@pytest.mark.parametrize("values", ["disk", "memory"])
+@pytest.mark.parametrize("harm", [lambda path: flip(path, 1_000), os.unlink], ids=["flip", "remove"])
+def test_damage_in_the_log_before_the_snapshot_costs_no_later_write(make_cluster, tmp_path, values, harm):
+    storage = {"values": values, "segment_bytes": "64KiB", "reserve_bytes": "128KiB"}
+    node = make_cluster(size=1, settings={"storage": storage}).start().nodes[0]
+    dice = random.Random(1)
+    written = {f"k{number}": put(node, f"k{number}", dice) for number in range(30)}
+    assert node.request("POST", "/v1/snapshot").status == 200
+    if values == "disk":
+        snapshot(node)
+    written |= {f"k{number}": put(node, f"k{number}", dice) for number in range(30, 50)}
+    node.kill()
+    harm(min(node.data_dir.glob("wal/*.wal")))
+    assert not starts(node)
+    report = recover(node, tmp_path)
+    assert "the node does not start" in report and "MISSING" not in report
+    assert served(node) == written
+
+
+def test_damage_in_the_history_fails_a_backup_and_recover_saves_all_keys(make_cluster, tmp_path):
+    node = make_cluster(size=1, settings={"storage": {"values": "disk", "value_cache_bytes": "16KiB"}}).start().nodes[0]
+    dice = random.Random(1)
+    put(node, "deleted", dice)
+    snapshot(node)
+    (table,) = tables_of(node, sizes=False)
+    put(node, "kept", dice)
+    assert node.request("DELETE", "/v1/kv/deleted").status == 200
+    snapshot(node)
+    node.kill()
+    flip(table, 100)
+    node.start().wait_ready()
+    assert "troupe recover" in troupe("--endpoints", f"127.0.0.1:{node.peer_port}", "backup", tmp_path / "no", code=1)
+    assert node.request("GET", "/v1/kv/kept").status == 200
+    node.kill()
+    assert "backup of 1 key" in troupe("recover", "--data-dir", node.data_dir, "--backup", tmp_path / "saved")
 
 
 def test_damage_in_deleted_values_stops_nothing(filled):

@@ -75,7 +75,8 @@ def test_a_replica_without_room_stops_and_writes_go_on(make_pair):
     assert replica.process.wait(60) == 2 and "does not fit the memory limit" in replica.process.log()
 
 
-@pytest.mark.parametrize("copied, is_removed", [("with the replica", False), ("with the replica", True), ("before", False)])
+@pytest.mark.parametrize("copied, is_removed",
+                         [("with the replica", False), ("with the replica", True), ("before", False)])
 def test_a_replica_keeps_the_writes_that_its_voter_has_lost(make_pair, tmp_path, copied, is_removed):
     voter, replica = make_pair({"read_replicas": {"allow": True}})
     if copied == "with the replica":
@@ -95,7 +96,8 @@ def test_a_replica_keeps_the_writes_that_its_voter_has_lost(make_pair, tmp_path,
     for _ in range(2):
         assert replica.start().process.wait(30) == 3 and "troupe recover" in replica.process.log()
     assert voter.ready() and "troupe recover" in voter.process.log()
-    recovered = subprocess.run([program("troupe"), "recover", "--data-dir", replica.data_dir, "--backup", tmp_path / "saved"],
+    recovered = subprocess.run([program("troupe"), "recover", "--data-dir", replica.data_dir,
+                                "--backup", tmp_path / "saved"],
                                capture_output=True, timeout=60, check=False)
     assert recovered.returncode == 0, recovered
     must(troupe(voter.cluster, "restore", str(tmp_path / "saved"), "--missing-only"))

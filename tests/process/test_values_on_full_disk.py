@@ -10,8 +10,9 @@ from support.deadline import wait_until
 from test_damaged_values import SEEDS
 from test_values_on_disk import BYTES
 
-SETTINGS = {"storage": {"values": "disk", "value_cache_bytes": "4MiB", "segment_bytes": "256KiB", "reserve_bytes": "1MiB",
-                        "snapshot_log_bytes": "2MiB", "history_keep_time": "1s", "history_keep_revisions": 1}}
+SETTINGS = {"storage": {"values": "disk", "value_cache_bytes": "4MiB", "segment_bytes": "256KiB",
+                        "reserve_bytes": "1MiB", "snapshot_log_bytes": "2MiB", "history_keep_time": "1s",
+                        "history_keep_revisions": 1}}
 
 
 @pytest.fixture
@@ -103,5 +104,6 @@ def test_a_backup_that_cannot_be_made_ends_with_the_cause(node, tmp_path):
     wait_until(lambda: leave_free(node, 0) or not is_taken(node, "PUT", "k", bytes(100_000)), 30, node.process.log)
     done = wait_until(lambda: leave_free(node, 0) or (one := subprocess.run(
         [program("troupe"), "--endpoints", f"127.0.0.1:{node.peer_port}", "backup", "--force", "--timeout", "10s",
-         tmp_path / "backup"], capture_output=True, text=True, timeout=60, check=False)).returncode and one, 1, "it fails")
+         tmp_path / "backup"], capture_output=True, text=True, timeout=60, check=False)).returncode and one,
+        1, "it fails")
     assert "No space left" in done.stderr or "is full" in done.stderr, done

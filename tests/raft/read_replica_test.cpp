@@ -121,6 +121,23 @@ TEST_F(put_back_voter, does_not_lead_the_same_term_again) {
   EXPECT_NE(leader->term(), first);
 }
 
+TEST(put_back_voters, skip_terms_in_their_first_election_if_a_replica_may_have_joined) {
+  const member second{node_id{"n2"}, {2, 2}, "n2:7000", "n2:8000", true};
+  const auto term_of_campaign = [&](bool expects_read_replicas, bool has_known_leader) {
+    auto log = log_of(voter, {1, 2});
+    log.memberships = {{index_t{1}, {{7, 7}, {voter, second}}}};
+    fsm core{{.expects_read_replicas = expects_read_replicas}, voter.id, std::move(log), 1};
+    if (has_known_leader) core.step(second.id, append_request{term_t{2}, {}, {}, {}, 0, true, {}});
+    while (core.role() == role_kind::follower)
+      core.tick(0);
+    core.step(second.id, pre_vote_response{term_t{3}, true});
+    return core.term().value;
+  };
+  EXPECT_GT(term_of_campaign(true, false), 3U);
+  EXPECT_EQ(term_of_campaign(true, true), 3U);
+  EXPECT_EQ(term_of_campaign(false, false), 3U);
+}
+
 TEST_F(put_back_voter, lets_a_removed_replica_erase_only_entries_that_it_has_too) {
   const auto verdict_on = [this](std::uint64_t term, std::uint64_t index) {
     const hello greeting{replica, {}, {both, true}, false, {term_t{term}, index_t{index}}};

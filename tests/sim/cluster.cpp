@@ -56,7 +56,7 @@ cluster::cluster(surroundings& around, const scenario& plan) : around_(around), 
   raft_.history.keep_revisions = random.one_in(2) ? 20 : 1'000;
   raft_.unix_ms = [&around] { return around.unix_ms(); };
   raft_.verify_every_ms = 2'000;
-  raft_.allows_read_replicas = plan.replicas != 0;
+  raft_.allows_read_replicas = raft_.core.expects_read_replicas = plan.replicas != 0;
   raft_.read_replica_absence_ms = 2'500; // so that some faults outlast it
   if (plan.archives) raft_.backup = {"/target", archive_observer::log_every_ms, std::uint64_t{1} << 30};
   if (plan.tight) {

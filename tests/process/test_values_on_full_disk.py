@@ -41,6 +41,16 @@ def insist(node, method, key, value=None):
     wait_until(lambda: is_taken(node, method, key, value), 90, lambda: f"{method} {key}\n{node.process.log()}")
 
 
+def back_up(node, tmp_path):
+    return subprocess.run([program("troupe"), "--endpoints", f"127.0.0.1:{node.peer_port}", "backup", "--force",
+                           "--timeout", "10s", tmp_path / "backup"],
+                          capture_output=True, text=True, timeout=60, check=False)
+
+
+def names_the_full_disk(backup):
+    return backup.returncode != 0 and ("No space left" in backup.stderr or "is full" in backup.stderr)
+
+
 def check(node, possible):
     for key, values in possible.items():
         answer = node.request("GET", f"/v1/kv/{key}?consistency=stale")
@@ -74,36 +84,41 @@ def test_nothing_is_lost_wherever_the_volume_fills(node, seed):
         check(node, possible)
 
 
-def test_deleting_frees_a_volume_that_has_no_room_to_rewrite_an_extent(node):
+def test_deleting_frees_a_volume_that_has_no_room_to_rewrite_an_extent(node, tmp_path):
     dice = random.Random(1)
     for number in range(400):
         insist(node, "PUT", f"k{number}", dice.randbytes(100_000))
     assert node.request("POST", "/v1/snapshot").status == 200
     wait_until(lambda: node.metrics()["troupe_values_disk_bytes"] > 40_000_000, 30, "all values are written")
     leave_free(node, 600_000)
-
-    def has_shrunk_to(size):
-        is_taken(node, "DELETE", "none")
-        node.request("POST", "/v1/snapshot", timeout=15)
-        return node.metrics()["troupe_values_disk_bytes"] < size
-
     for number in range(400):
         if number % 5 < 2:
             insist(node, "DELETE", f"k{number}")
+
+    def has_shrunk_to(size):
+        is_taken(node, "DELETE", "none")
+        backup = back_up(node, tmp_path)  # It also writes the snapshot that lets go of the deleted values.
+        assert backup.returncode == 0 or names_the_full_disk(backup), backup
+        return node.metrics()["troupe_values_disk_bytes"] < size
+
     wait_until(lambda: has_shrunk_to(30_000_000), 60, node.process.log, pause_max=1)
     for number in range(400):
         insist(node, "DELETE", f"k{number}")
     for number in range(300):
-        insist(node, "PUT", f"new{number}", dice.randbytes(100_000))
+        insist(node, "PUT", f"new{number}", random.Random(number).randbytes(100_000))
 
 
 def test_a_backup_that_cannot_be_made_ends_with_the_cause(node, tmp_path):
     for number in range(20):
         insist(node, "PUT", f"k{number}", random.Random(number).randbytes(50_000))
-    # The node first tries its reserve, so that has to be taken too.
-    wait_until(lambda: leave_free(node, 0) or not is_taken(node, "PUT", "k", bytes(100_000)), 30, node.process.log)
-    done = wait_until(lambda: leave_free(node, 0) or (one := subprocess.run(
-        [program("troupe"), "--endpoints", f"127.0.0.1:{node.peer_port}", "backup", "--force", "--timeout", "10s",
-         tmp_path / "backup"], capture_output=True, text=True, timeout=60, check=False)).returncode and one,
-        1, "it fails")
-    assert "No space left" in done.stderr or "is full" in done.stderr, done
+
+    def fails_on_a_full_volume():
+        # The node frees its reserve for the snapshot, so it may take several rounds to leave it nothing.
+        leave_free(node, 0)
+        is_taken(node, "PUT", "k", bytes(100_000))
+        leave_free(node, 0)
+        backup = back_up(node, tmp_path)
+        return backup if backup.returncode != 0 else None
+
+    backup = wait_until(fails_on_a_full_volume, 60, node.process.log)
+    assert names_the_full_disk(backup), backup

@@ -2,6 +2,7 @@
 
 #include "actors/unreadable_value.hpp"
 #include "command/answer_size.hpp"
+#include "command/unread_values.hpp"
 #include "storage/state/result_values.hpp"
 
 namespace troupe {
@@ -62,9 +63,8 @@ std::optional<refusal> load_values(node_memory& memory, answer& one) {
 } // namespace
 
 void load_values_of_write(node_memory& memory, command_result& applied) {
-  if (storage::bytes_on_disk(applied) == 0 || !load_values(memory, applied)) return;
-  applied.results.clear();
-  applied.truncated = true;
+  if (storage::bytes_on_disk(applied) > 0 && load_values(memory, applied))
+    truncate_for_unread_values(applied);
 }
 
 value_reader_actor::behavior_type value_reader_behavior(value_reader_actor::pointer self,

@@ -1,6 +1,7 @@
 #include "net/frontend/request_table.hpp"
 
 #include "command/answer_size.hpp"
+#include "command/unread_values.hpp"
 #include "net/frontend/lost_answer.hpp"
 
 namespace troupe::net {
@@ -61,10 +62,9 @@ void request_table::answered(answer& one) {
   auto* pending = find(one.id);
   if (!pending) return;
   if (!pending->whole_answer) fit_into_memory(one.body);
-  // The node had no room to read its values from disk. A protocol without truncated results has only this way
-  // to say that a write may have been applied.
+  // A protocol without truncated results has only this way to say that a write may have been applied.
   if (const auto* applied = std::get_if<command_result>(&one.body);
-      pending->whole_answer && applied && applied->truncated && !applied->replayed)
+      pending->whole_answer && applied && has_unread_values(*applied))
     one.body = refusal{refusal_kind::outcome_unknown, 1'000, "the values of the result could not be read"};
   finish(*pending, one.body);
 }

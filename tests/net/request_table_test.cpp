@@ -2,6 +2,7 @@
 
 #include "net/frontend/request_table.hpp"
 
+#include "command/unread_values.hpp"
 #include "net/frontend/authenticator.hpp"
 #include "net/secrets/secrets.hpp"
 #include "tests/net/fake_loop.hpp"
@@ -83,9 +84,12 @@ TEST_F(request_table_test, full_memory_truncates_results_unless_they_are_needed)
   EXPECT_EQ(std::get<command_result>(replies.at(1)), applied);
 }
 
-TEST_F(request_table_test, a_caller_that_needs_all_results_never_gets_those_that_storage_has_truncated) {
+TEST_F(request_table_test, a_caller_that_needs_all_results_never_gets_a_result_without_its_values) {
   command_result applied;
-  applied.truncated = true;
+  applied.truncated = true; // as for a caller who may only write
+  answer(submit(write_request{}, {.whole_answer = true}), applied);
+  EXPECT_EQ(std::get<command_result>(replies.at(0)), applied);
+  truncate_for_unread_values(applied);
   answer(submit(write_request{}, {.whole_answer = true}), applied);
   EXPECT_EQ(last_refusal(), refusal_kind::outcome_unknown);
 }

@@ -126,9 +126,9 @@ private:
     result<void> read;
     auto done = db_.scan(table_kind::sizes, table.numbers, [&](std::uint64_t number, const auto&) {
       if (is_erased(number)) return true;
-      auto found = db_.find(number);
+      const auto found = db_.find(number);
       if (!found) read = found.error();
-      if (found && *found) kept.emplace_back(number, **std::move(found));
+      if (found && *found) kept.emplace_back(number, **found);
       return found.has_value();
     });
     if (done) done = read;

@@ -126,7 +126,7 @@ TEST(put_back_voters, skip_terms_in_their_first_election_if_a_replica_may_have_j
   const auto term_of_campaign = [&](bool expects_read_replicas, bool has_known_leader) {
     auto log = log_of(voter, {1, 2});
     log.memberships = {{index_t{1}, {{7, 7}, {voter, second}}}};
-    fsm core{{.expects_read_replicas = expects_read_replicas}, voter.id, std::move(log), 1};
+    fsm core{{.expects_read_replicas = expects_read_replicas}, voter.id, log, 1};
     if (has_known_leader) core.step(second.id, append_request{term_t{2}, {}, {}, {}, 0, true, {}});
     while (core.role() == role_kind::follower)
       core.tick(0);

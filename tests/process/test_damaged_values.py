@@ -11,6 +11,7 @@ import os
 import random
 import re
 import shutil
+import subprocess
 
 import pytest
 from support.deadline import wait_until
@@ -255,6 +256,16 @@ def test_damage_in_the_history_fails_a_backup_and_recover_saves_all_keys(make_cl
     assert node.request("GET", "/v1/kv/kept").status == 200
     node.kill()
     assert "backup of 1 key" in troupe("recover", "--data-dir", node.data_dir, "--backup", tmp_path / "saved")
+
+
+def test_recover_reads_a_volume_that_has_become_read_only(filled, tmp_path, small_disks):
+    node, _, tables = filled
+    node.kill()
+    flip(tables["k3"], 100)
+    small_disks(volume := tmp_path / "volume", "16m")
+    shutil.copytree(node.data_dir, volume, dirs_exist_ok=True)
+    subprocess.run(["mount", "-o", "remount,ro", volume], check=True, timeout=20)
+    assert lost_keys(troupe("recover", "--data-dir", volume, "--backup", tmp_path / "saved")) == {"k3"}
 
 
 def test_damage_in_deleted_values_stops_nothing(filled):

@@ -27,7 +27,8 @@ CHECKOUT = Path(__file__).resolve().parents[1]
 DATA, PAGE, CHART = "bench/figures.json", "docs/reference/benchmarks.md", "docs/reference/benchmarks.svg"
 BLOCK = re.compile(r"(<!-- (machine|figures [^>]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 # Their values are paths of one machine. The page names the peers' versions instead.
-LOCAL_OPTIONS = ("--etcd", "--valkey", "--meilisearch", "--programs", "--onnx", "--folder", "--beside")
+LOCAL_OPTIONS = ("--etcd", "--valkey", "--meilisearch", "--programs", "--onnx", "--folder", "--beside",
+                 "--release-build")
 # Rounds on a shared machine differ by a tenth and more, so a third digit would say nothing.
 DIGITS = 2
 # Where no range was recorded, a ratio within this factor of 1 is taken for noise. Recorded ranges are about as wide.
@@ -46,6 +47,7 @@ class Row:
     spread: Sequence[float] = ()  # the lowest and the highest ratio of a round; such rows are charted
     exact: bool = False  # a count, which another run would give again
     column: str = ""  # for rows that compare no systems: the heading of `ours`; `other` is then that of `theirs`
+    further: Sequence[Sequence[str]] = ()  # heading and text of more cells, with the same headings in a table's rows
 
     @property
     def ratio(self) -> float | None:
@@ -60,7 +62,7 @@ def rates(title: str, ours: list[float], other: str, theirs: list[float]) -> Row
     return Row(title, median(ours), other, median(theirs), (min(ratios), max(ratios)))
 
 
-def _rounded(value: float) -> str:
+def rounded(value: float) -> str:
     if value == 0:
         return "0"
     value = float(f"{value:.{DIGITS}g}")
@@ -68,7 +70,7 @@ def _rounded(value: float) -> str:
 
 
 def _shown(row: Row, value: float | str) -> str:
-    return value if isinstance(value, str) else f"{value:,.0f}" if row.exact else _rounded(value)
+    return value if isinstance(value, str) else f"{value:,.0f}" if row.exact else rounded(value)
 
 
 def _is_noise(row: Row) -> bool:
@@ -78,7 +80,7 @@ def _is_noise(row: Row) -> bool:
 
 
 def _ratio(row: Row) -> str:
-    return "" if row.ratio is None else UNCLEAR if _is_noise(row) else _rounded(row.ratio)
+    return "" if row.ratio is None else UNCLEAR if _is_noise(row) else rounded(row.ratio)
 
 
 def _markdown(columns: dict[str, list[str]]) -> str:
@@ -96,8 +98,10 @@ def _one_table(rows: list[Row]) -> str:
         columns |= {rows[0].other: theirs, rows[0].column: ours, "Ratio": ratios}
     else:
         columns[rows[0].column] = ours
+    for number, (heading, _) in enumerate(rows[0].further):
+        columns[heading] = [row.further[number][1] for row in rows]
     if any(row.spread for row in rows):
-        columns["Range"] = [" to ".join(map(_rounded, row.spread)) for row in rows]
+        columns["Range"] = [" to ".join(map(rounded, row.spread)) for row in rows]
     return _markdown(columns)
 
 

@@ -1,10 +1,13 @@
 #include "actors/client_endpoint_actor.hpp"
 
+#include "actors/answer_collector.hpp"
 #include "actors/client_endpoint_outdated.hpp"
 #include "command/answer_size.hpp"
 #include "command/check_vectors.hpp"
+#include "command/describe_command.hpp"
 #include "command/request_limits.hpp"
 #include "config/member.hpp"
+#include "messages/turn_times.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -150,6 +153,67 @@ void refuse_as_outdated(client_endpoint_pointer self, client& c, const std::stri
   send_held(self, c);
 }
 
+void pass_answers(client_endpoint_pointer self, answer_batch& batch) {
+  auto& s = self->state;
+  std::set<caf::actor_addr> answered;
+  for (auto& a : batch.answers) {
+    auto open = s.open.find(a.id);
+    if (open == s.open.end()) continue;
+    a.id = open->second.id;
+    if (auto client = s.clients.find(open->second.client); client != s.clients.end()) {
+      if (!std::holds_alternative<refusal>(a.body)) client->second.unproven = 0;
+      if (s.options.values_on_disk && client->second.held_bytes >= s.options.held_bytes_max &&
+          std::holds_alternative<query_result>(a.body))
+        a.body = refusal{refusal_kind::overloaded, 1'000, "this client has too many unread answers"};
+      hold(client->second, std::move(a), true);
+      answered.insert(open->second.client);
+    }
+    s.open.erase(open);
+  }
+  for (auto& address : answered)
+    send_held(self, s.clients.at(address));
+}
+
+void send_to_raft(client_endpoint_pointer self, request_batch batch) {
+  if (batch.requests.empty()) return;
+  // Not by this actor's scheduler: the endpoint of the client port is in another actor system than `raft`.
+  caf::anon_send(
+      self->state.raft, std::move(batch),
+      answer_sink_actor{caf::actor_cast<answer_sink_actor>(caf::actor_cast<caf::strong_actor_ptr>(self))});
+}
+
+std::size_t command_bytes_in(const request& r) {
+  const auto* write = std::get_if<write_request>(&r.body);
+  return write ? write->command.size() : 0;
+}
+
+/// Has the side worker check writes, which are open already, and then passes them on or refuses them.
+void check_aside(client_endpoint_pointer self, std::vector<request> writes, std::size_t bytes) {
+  struct checks {
+    client_endpoint_options options;
+    std::vector<request> writes;
+    request_batch passed = {};
+    answer_batch refused = {};
+  };
+  const auto job = std::make_shared<checks>(checks{self->state.options, std::move(writes)});
+  const auto check_all = [job] {
+    name_turn([first = std::get<write_request>(job->writes.front().body).command] {
+      return "checking " + describe_briefly(first.view());
+    });
+    for (auto& r : job->writes) {
+      if (auto why = check(job->options, r))
+        job->refused.answers.push_back({r.id, *std::move(why)});
+      else
+        job->passed.requests.push_back(std::move(r));
+    }
+  };
+  self->request(self->state.options.side_worker, caf::infinite, long_job{check_all}).then([=](long_job_done) {
+    self->state.unchecked_bytes -= bytes;
+    pass_answers(self, job->refused);
+    send_to_raft(self, std::move(job->passed));
+  });
+}
+
 void accept_requests(client_endpoint_pointer self, const client_requests& batch) {
   auto& s = self->state;
   auto sender = self->current_sender();
@@ -174,9 +238,17 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   if (!requests) return spdlog::warn("client: dropped a batch: {}", requests.error().detail);
 
   request_batch out;
+  std::vector<request> unchecked;
+  const auto unchecked_before = s.unchecked_bytes;
+  std::size_t checked_bytes = 0;
   for (auto& r : *requests) {
     r.from = from;
-    auto why = check(s.options, r);
+    const auto bytes = command_bytes_in(r);
+    const bool is_checked = !s.options.side_worker || bytes == 0 || from == credentials{} ||
+                            checked_bytes + bytes <= s.options.checked_at_once_bytes;
+    checked_bytes += is_checked ? bytes : 0;
+    auto why = is_checked ? check(s.options, r) : std::nullopt;
+    if (!is_checked && s.unchecked_bytes + bytes > s.options.unchecked_bytes_max) why = overloaded();
     // An older client could not read the answer.
     if (why && why->kind == refusal_kind::unauthenticated && client->level < levels::access_control)
       why->kind = refusal_kind::invalid;
@@ -195,35 +267,12 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
     s.open.emplace(id, client_endpoint_state::open_request{caf::actor_cast<caf::actor_addr>(sender), r.id});
     ++client->open;
     r.id = id;
-    out.requests.push_back(std::move(r));
+    s.unchecked_bytes += is_checked ? 0 : bytes;
+    (is_checked ? out.requests : unchecked).push_back(std::move(r));
   }
   send_held(self, *client);
-  // Not by this actor's scheduler: the endpoint of the client port is in another actor system than `raft`.
-  if (!out.requests.empty())
-    caf::anon_send(
-        s.raft, std::move(out),
-        answer_sink_actor{caf::actor_cast<answer_sink_actor>(caf::actor_cast<caf::strong_actor_ptr>(self))});
-}
-
-void pass_answers(client_endpoint_pointer self, answer_batch& batch) {
-  auto& s = self->state;
-  std::set<caf::actor_addr> answered;
-  for (auto& a : batch.answers) {
-    auto open = s.open.find(a.id);
-    if (open == s.open.end()) continue;
-    a.id = open->second.id;
-    if (auto client = s.clients.find(open->second.client); client != s.clients.end()) {
-      if (!std::holds_alternative<refusal>(a.body)) client->second.unproven = 0;
-      if (s.options.values_on_disk && client->second.held_bytes >= s.options.held_bytes_max &&
-          std::holds_alternative<query_result>(a.body))
-        a.body = refusal{refusal_kind::overloaded, 1'000, "this client has too many unread answers"};
-      hold(client->second, std::move(a), true);
-      answered.insert(open->second.client);
-    }
-    s.open.erase(open);
-  }
-  for (auto& address : answered)
-    send_held(self, s.clients.at(address));
+  send_to_raft(self, std::move(out));
+  if (!unchecked.empty()) check_aside(self, std::move(unchecked), s.unchecked_bytes - unchecked_before);
 }
 
 } // namespace

@@ -6,6 +6,7 @@
 
 #include "actors/messages/client_endpoint_messages.hpp"
 #include "actors/messages/raft_messages.hpp"
+#include "actors/messages/side_worker_messages.hpp"
 #include "command/access_advice.hpp"
 #include "command/codec.hpp"
 #include "command/write_warnings.hpp"
@@ -42,6 +43,11 @@ struct client_endpoint_options {
   write_reviewer review = {};  ///< none: writes get no warnings
   bool values_on_disk = false; ///< held answers then have copies of their values
   login_port login = {};
+  /// Checks the commands of a batch beyond its first `checked_at_once_bytes`. Null: this actor checks them
+  /// all.
+  side_worker_actor side_worker = {};
+  std::size_t checked_at_once_bytes = 64u << 10;
+  std::size_t unchecked_bytes_max = 256u << 20; ///< of the commands that wait for the side worker
 };
 
 struct client_endpoint_state {
@@ -78,6 +84,7 @@ struct client_endpoint_state {
   std::unordered_map<std::uint64_t, open_request> open; ///< by the id that the Raft actor knows
   std::uint64_t last_id = 0;
   std::uint64_t arrivals = 0;
+  std::size_t unchecked_bytes = 0;
   bool refusing = false; ///< the newest client was refused
 };
 using client_endpoint_pointer = client_endpoint_actor::stateful_pointer<client_endpoint_state>;

@@ -59,6 +59,8 @@ enum class bug {
   archive_from_own_term,        ///< a new leader archives the log from its own first entry on
   apply_differently,            ///< one node applies an entry without its proposal id
   snapshot_before_values,       ///< a snapshot is published before its values are flushed
+  renewal_passes_revocation,    ///< a renewal does not wait for a committed revocation of its lease
+  search_skips_own_change,      ///< a search does not wait for a change of its keys that is not indexed yet
 };
 
 inline constexpr std::array bug_names{
@@ -102,6 +104,8 @@ inline constexpr std::array bug_names{
     std::pair{bug::archive_from_own_term, std::string_view{"archive_from_own_term"}},
     std::pair{bug::apply_differently, std::string_view{"apply_differently"}},
     std::pair{bug::snapshot_before_values, std::string_view{"snapshot_before_values"}},
+    std::pair{bug::renewal_passes_revocation, std::string_view{"renewal_passes_revocation"}},
+    std::pair{bug::search_skips_own_change, std::string_view{"search_skips_own_change"}},
 };
 
 #ifdef TROUPE_DELIBERATE_BUGS

@@ -47,6 +47,12 @@ bool key_ranges::covers(std::string_view start, std::string_view end) const {
   return found && (found->end.empty() || (!end.empty() && end <= found->end));
 }
 
+bool key_ranges::overlaps(std::string_view start, std::string_view end) const {
+  const auto next =
+      std::ranges::partition_point(ranges_, [&](const range& r) { return !r.end.empty() && r.end <= start; });
+  return next != ranges_.end() && (end.empty() || (start < end && next->start < end));
+}
+
 key_ranges key_ranges::with_prefix(std::string_view prefix) const {
   key_ranges out;
   const auto is_before = [prefix](const range& r) { return !r.end.empty() && r.end <= prefix; };

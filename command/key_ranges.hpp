@@ -28,6 +28,8 @@ public:
   bool contains(std::string_view key) const { return range_of(key) != nullptr; }
   /// Whether it contains every key of this range.
   bool covers(std::string_view start, std::string_view end) const;
+  /// Whether it contains some key of this range.
+  bool overlaps(std::string_view start, std::string_view end) const;
   bool empty() const { return ranges_.empty(); }
   bool all() const { return !empty() && ranges_.front().start.empty() && ranges_.front().end.empty(); }
   /// Those of its keys that begin with the prefix, and the others.

@@ -2,6 +2,7 @@
 
 #include "actors/backup/uploader_actor.hpp"
 #include "actors/cluster/ticker_actor.hpp"
+#include "actors/side_worker_actor.hpp"
 #include "actors/steady_clock.hpp"
 #include "actors/storage/log_reader_actor.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
@@ -12,6 +13,7 @@
 #include "net/secrets/secrets.hpp"
 #include "node/actor_options.hpp"
 #include "node/client_port.hpp"
+#include "node/timed_actor.hpp"
 #include "program/machine_cores.hpp"
 
 #include <caf/all.hpp>
@@ -37,16 +39,32 @@ constexpr std::int64_t indexer_end_ms = 20'000;
 /// For the last upload of the backup, within the same 30 seconds.
 constexpr std::int64_t uploader_end_ms = 5'000;
 
+/// Of the events that one turn matches against filters, which takes far longer than to pass them on.
+constexpr std::size_t filtered_step_bytes = 256u << 10;
+
 /// They mostly wait for the disk, so their number does not follow the cores.
 constexpr unsigned value_readers = 8;
 
+enum class runs : std::uint8_t { on_loop, apart };
+
 /// For actors that sometimes take long. With fewer cores a thread of their own costs more than it gains.
-template <class... Ts>
-auto spawn_apart_if_cores(node_parts& p, Ts&&... behavior_and_arguments) {
+runs apart_if_cores() {
   constexpr unsigned cores_min = 4;
-  return cores_of_process() >= cores_min
-             ? p.system->spawn<caf::detached>(std::forward<Ts>(behavior_and_arguments)...)
-             : p.system->spawn(std::forward<Ts>(behavior_and_arguments)...);
+  return cores_of_process() >= cores_min ? runs::apart : runs::on_loop;
+}
+
+/// `name` is that of the actor in the metric of the longest turns.
+template <class... Ts>
+auto spawn(const shared_parts& p, const std::string& name, runs where, Ts&&... behavior_and_arguments) {
+  return spawn_timed(*p->system, p->turns->of(name), where == runs::apart,
+                     std::forward<Ts>(behavior_and_arguments)...);
+}
+
+child_spec side_worker_for(const shared_parts& p, const std::string& name, side_worker_actor& handle) {
+  return {name, [p, name, &handle](const supervisor_actor&) {
+            handle = spawn(p, name, runs::apart, side_worker_behavior);
+            return caf::actor_cast<caf::actor>(handle);
+          }};
 }
 
 std::vector<ticked> tick_receivers(const node_parts& p) {
@@ -61,8 +79,9 @@ std::vector<ticked> tick_receivers(const node_parts& p) {
   out.push_back({as_actor(p.indexer), std::max<std::uint64_t>(1, per_second)});
   for (const auto& one : p.models)
     out.push_back({as_actor(one.embedder), std::max<std::uint64_t>(1, per_second)});
-  out.push_back({as_actor(p.watches), std::max<std::uint64_t>(1, per_second),
-                 std::max<std::uint64_t>(1, per_second / 10)});
+  for (const auto& hub : p.watches)
+    out.push_back(
+        {as_actor(hub), std::max<std::uint64_t>(1, per_second), std::max<std::uint64_t>(1, per_second / 10)});
   return out;
 }
 
@@ -71,10 +90,12 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
   for (unsigned n = 0; p->data.values && n < value_readers; ++n)
     out.push_back({"value_reader", [p](const supervisor_actor&) {
                      p->readers.push_back(
-                         {p->system->spawn<caf::detached>(value_reader_behavior, p->memory)});
+                         {spawn(p, "value_reader", runs::apart, value_reader_behavior, p->memory)});
                      return caf::actor_cast<caf::actor>(p->readers.back().actor);
                    }});
-  out.push_back({"storage", [p](const supervisor_actor& supervisor) {
+  const auto storage_runs = p->data.values ? runs::apart : apart_if_cores();
+  if (storage_runs == runs::on_loop) out.push_back(side_worker_for(p, "storage_worker", p->storage_worker));
+  out.push_back({"storage", [p, storage_runs](const supervisor_actor& supervisor) {
                    storage_options o;
                    o.incarnation = p->incarnation;
                    o.supervisor = supervisor;
@@ -83,28 +104,29 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
                    o.values = p->data.values;
                    o.readers = std::move(p->readers);
                    o.memory = p->memory;
-                   p->workers.storage =
-                       o.values ? p->system->spawn<caf::detached>(storage_behavior, p->data.state, o)
-                                : spawn_apart_if_cores(*p, storage_behavior, p->data.state, o);
+                   o.side_worker = p->storage_worker;
+                   p->workers.storage = spawn(p, "storage", storage_runs, storage_behavior, p->data.state, o);
                    return caf::actor_cast<caf::actor>(p->workers.storage);
                  }});
   out.push_back({"log_reader", [p](const supervisor_actor& supervisor) {
                    storage::wal_options defaults;
                    auto reader = std::make_shared<storage::log_reader>(real_file_system(), p->data.log->map(),
                                                                        defaults.record_bytes_max);
-                   p->workers.log = p->system->spawn<caf::detached>(log_reader_behavior, reader, supervisor);
+                   p->workers.log =
+                       spawn(p, "log_reader", runs::apart, log_reader_behavior, reader, supervisor);
                    return caf::actor_cast<caf::actor>(p->workers.log);
                  }});
   out.push_back({"wal_writer", [p](const supervisor_actor& supervisor) {
                    auto log = std::make_shared<std::unique_ptr<storage::wal>>(std::move(p->data.log));
-                   p->workers.wal = p->system->spawn<caf::detached>(wal_writer_behavior, log,
-                                                                    p->data.last_term, supervisor);
+                   p->workers.wal = spawn(p, "wal_writer", runs::apart, wal_writer_behavior, log,
+                                          p->data.last_term, supervisor);
                    return caf::actor_cast<caf::actor>(p->workers.wal);
                  }});
   out.push_back({"snapshotter", [p](const supervisor_actor& supervisor) {
-                   p->workers.snapshotter = p->system->spawn<caf::detached>(
-                       snapshotter_behavior, &real_file_system(), p->data.folder.snapshot_folder(),
-                       p->data.newest_snapshot, p->workers.storage, supervisor, p->memory);
+                   p->workers.snapshotter =
+                       spawn(p, "snapshotter", runs::apart, snapshotter_behavior, &real_file_system(),
+                             p->data.folder.snapshot_folder(), p->data.newest_snapshot, p->workers.storage,
+                             supervisor, p->memory);
                    return caf::actor_cast<caf::actor>(p->workers.snapshotter);
                  }});
   out.push_back(
@@ -114,12 +136,13 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
          start.snapshot_is_sparse = p->data.newest_snapshot && p->data.newest_snapshot->is_sparse;
          start.replica = p->data.replica;
          p->data.state.reset(); // the storage actor owns the state now
-         p->raft = p->system->spawn(raft_behavior, options_of_raft(*p), p->workers, std::move(start));
+         p->raft = spawn(p, "raft", runs::on_loop, raft_behavior, options_of_raft(*p), p->workers,
+                         std::move(start));
          return caf::actor_cast<caf::actor>(p->raft);
        }});
   out.push_back({"peer_identity", [p](const supervisor_actor& supervisor) {
-                   p->peer_identity = spawn_apart_if_cores(*p, peer_identity_behavior,
-                                                           options_of_peer_identity(*p), p->raft, supervisor);
+                   p->peer_identity = spawn(p, "peer_identity", apart_if_cores(), peer_identity_behavior,
+                                            options_of_peer_identity(*p), p->raft, supervisor);
                    return caf::actor_cast<caf::actor>(p->peer_identity);
                  }});
 }
@@ -141,10 +164,10 @@ void add_links(std::vector<child_spec>& out, const shared_parts& p) {
     o.make = [p, random](const std::string& text) {
       auto address = config::parse_address(text);
       if (!address || *address == p->config->peer) return peer_link_actor{};
-      return p->system->spawn(peer_link_behavior, options_of_link(*p, *address, (*random)()), p->dialer,
-                              p->peer_identity, p->raft);
+      return spawn(p, "peer_link", runs::on_loop, peer_link_behavior,
+                   options_of_link(*p, *address, (*random)()), p->dialer, p->peer_identity, p->raft);
     };
-    p->links = p->system->spawn(link_manager_behavior, std::move(o), p->peer_identity);
+    p->links = spawn(p, "link_manager", runs::on_loop, link_manager_behavior, std::move(o), p->peer_identity);
     return caf::actor_cast<caf::actor>(p->links);
   };
   links.restarted = [p] {
@@ -186,7 +209,7 @@ void add_model(std::vector<child_spec>& out, const shared_parts& p, model_setup&
     spec.name = name + of;
     spec.restarts_max = search_restarts_max;
     spec.start = [p, &options, &handle](const supervisor_actor&) {
-      handle = p->system->spawn<caf::detached>(embed_worker_behavior, options);
+      handle = spawn(p, "embed_worker", runs::apart, embed_worker_behavior, options);
       return caf::actor_cast<caf::actor>(handle);
     };
     spec.restarted = [p] { restart_embedding_users(p); };
@@ -204,8 +227,11 @@ void add_model(std::vector<child_spec>& out, const shared_parts& p, model_setup&
     o.report = [m = p->searches](std::uint64_t embedded, std::uint64_t failed, double seconds) {
       m->embedded(embedded, failed, seconds);
     };
-    actors.embedder = p->system->spawn(embedder_behavior, o, caf::actor_cast<caf::strong_actor_ptr>(p->raft),
-                                       p->workers.storage, actors.writes, actors.background);
+    // It reads the texts of values, which may be large.
+    const bool reads_values = o.model.nodes_make_vectors() || !o.write_workers.empty();
+    actors.embedder = spawn(p, "embedder", reads_values ? runs::apart : runs::on_loop, embedder_behavior, o,
+                            caf::actor_cast<caf::strong_actor_ptr>(p->raft), p->workers.storage,
+                            actors.writes, actors.background);
     return caf::actor_cast<caf::actor>(actors.embedder);
   };
   embeds.restarted = [p] { announce_search(p); };
@@ -234,8 +260,8 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
     o.seed = p->random() & 0xffff'ffff;
     o.report = [m = p->searches](const search_status& s, const search::engine::sizes& z) { m->show(s, z); };
     o.observe = [m = p->searches](search_mode mode, double seconds) { m->observe(mode, seconds); };
-    p->indexer = p->system->spawn<caf::detached>(indexer_behavior, o, p->workers.storage,
-                                                 p->models.front().queries, raft());
+    p->indexer = spawn(p, "indexer", runs::apart, indexer_behavior, o, p->workers.storage,
+                       p->models.front().queries, raft());
     announce_search(p);
     return caf::actor_cast<caf::actor>(p->indexer);
   };
@@ -243,18 +269,22 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
   out.push_back(std::move(indexes));
 }
 
-void add_watch_hub(std::vector<child_spec>& out, const shared_parts& p) {
+void add_watch_hub(std::vector<child_spec>& out, const shared_parts& p, storage::watch_kind kind) {
+  const bool filters = kind == storage::watch_kind::filtered;
   child_spec hub;
-  hub.name = "watch_hub";
+  hub.name = filters ? "filter_hub" : "watch_hub";
   hub.restarts_max = watch_restarts_max;
-  hub.start = [p](const supervisor_actor& supervisor) {
+  hub.start = [p, kind, filters, name = hub.name](const supervisor_actor& supervisor) {
     watch_hub_options o;
+    o.kind = kind;
     o.supervisor = supervisor;
     o.memory = p->memory;
     if (p->search.indexer.text) o.filters = *p->search.indexer.text;
-    p->watches = p->system->spawn<caf::detached>(watch_hub_behavior, o, p->workers.storage);
-    caf::anon_send(p->raft, watch_hub_ready{p->watches});
-    return caf::actor_cast<caf::actor>(p->watches);
+    if (filters) o.pull_bytes = o.limits.step_bytes = filtered_step_bytes;
+    auto& handle = p->watches.at(number_of(kind));
+    handle = spawn(p, name, runs::apart, watch_hub_behavior, o, p->workers.storage);
+    caf::anon_send(p->raft, watch_hub_ready{handle, kind});
+    return caf::actor_cast<caf::actor>(handle);
   };
   hub.restarted = [p] { caf::anon_send(p->ticker, tick_these{tick_receivers(*p)}); };
   out.push_back(std::move(hub));
@@ -273,7 +303,7 @@ void add_uploader(std::vector<child_spec>& out, const shared_parts& p) {
         *p->archive, backup::upload_options{settings.every.count(), settings.keep.count(), idle_ms},
         std::make_shared<storage::log_reader>(files, log, storage::wal_options{}.record_bytes_max), files,
         p->data.folder.snapshot_folder(), p->data.values);
-    const auto uploader = p->system->spawn<caf::detached>(uploader_behavior, std::move(core));
+    const auto uploader = spawn(p, "uploader", runs::apart, uploader_behavior, std::move(core));
     caf::anon_send(p->raft, uploader_ready{uploader});
     return caf::actor_cast<caf::actor>(uploader);
   };
@@ -294,6 +324,7 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                      caf::anon_send(supervisor, fatal_failure{exit_code::refused, set.error().detail});
                    return p->ticker;
                  }});
+  out.push_back(side_worker_for(p, "endpoint_worker", p->endpoint_worker));
   out.push_back({"client_endpoint", [p](const supervisor_actor& supervisor) {
                    client_endpoint_options o;
                    o.bounds = bounds_of(*p->config);
@@ -303,8 +334,10 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                    o.values_on_disk = p->config->storage.values_on_disk;
                    o.identify = net::credentials_of;
                    o.cluster = p->cluster;
+                   o.side_worker = p->endpoint_worker;
                    o.login = {p->config->gateway.tls.has_value(), p->config->http.port};
-                   p->endpoint = p->system->spawn(client_endpoint_behavior, o, p->raft);
+                   p->endpoint =
+                       spawn(p, "client_endpoint", runs::on_loop, client_endpoint_behavior, o, p->raft);
                    caf::anon_send(p->endpoint, links_ready{{}, p->links});
                    auto& at = p->config->peer;
                    auto bound = net::publish_port(*p->system, p->endpoint, at.host, at.port, p->middleman);
@@ -340,7 +373,8 @@ std::vector<child_spec> actor_specs(const std::shared_ptr<node_parts>& parts) {
   add_cores(out, parts);
   add_links(out, parts);
   add_search(out, parts);
-  add_watch_hub(out, parts);
+  add_watch_hub(out, parts, storage::watch_kind::plain);
+  add_watch_hub(out, parts, storage::watch_kind::filtered);
   add_uploader(out, parts);
   add_request_handlers(out, parts);
   return out;

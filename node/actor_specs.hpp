@@ -27,6 +27,7 @@
 
 #include <caf/actor_system.hpp>
 
+#include <array>
 #include <atomic>
 #include <memory>
 #include <random>
@@ -72,6 +73,7 @@ struct node_parts {
   std::optional<backup::archive_access> archive;             ///< none: there is no continuous backup
   std::shared_ptr<std::atomic<std::int64_t>> uploads_end_ms; ///< steady time; cancels requests to the archive
   std::shared_ptr<liveness> alive;
+  std::shared_ptr<turn_times> turns;
   std::string address_problem; ///< as in cluster_status
   restart_commands restart = {};
 
@@ -83,7 +85,9 @@ struct node_parts {
   link_manager_actor links = {};
   std::vector<model_actors> models = {}; ///< for each of search_setup::models
   indexer_actor indexer = {};
-  watch_hub_actor watches = {};
+  std::array<watch_hub_actor, storage::watch_kinds> watches = {};
+  side_worker_actor storage_worker = {}; ///< null if storage has a thread of its own
+  side_worker_actor endpoint_worker = {};
   client_endpoint_actor endpoint = {};
   caf::actor ticker = {};
 };

@@ -22,6 +22,7 @@
 #include "node/process_memory.hpp"
 #include "node/process_metrics.hpp"
 #include "node/restart_commands.hpp"
+#include "node/turn_metrics.hpp"
 
 #include <prometheus/registry.h>
 #include <spdlog/spdlog.h>
@@ -163,11 +164,10 @@ std::uint64_t connections_allowed(std::uint64_t wanted, std::uint64_t reserved_d
   return rest;
 }
 
-net::frontend_options options_of_frontend(const config::node_config& config,
-                                          std::shared_ptr<const known_cluster> cluster,
-                                          const std::shared_ptr<node_memory>& memory,
-                                          const std::shared_ptr<log_writer>& log,
-                                          prometheus::Registry& registry) {
+net::frontend_options
+options_of_frontend(const config::node_config& config, std::shared_ptr<const known_cluster> cluster,
+                    const std::shared_ptr<node_memory>& memory, const std::shared_ptr<log_writer>& log,
+                    const std::shared_ptr<turn_times>& turns, prometheus::Registry& registry) {
   net::frontend_options o{config.limits, config.log.slow_request};
   o.limits.connections = connections_allowed(config.limits.connections, descriptors_to_reserve(config));
   o.leader = [cluster] { return cluster->leader(); };
@@ -178,10 +178,12 @@ net::frontend_options options_of_frontend(const config::node_config& config,
   o.can_process = [memory](std::size_t bytes) { return memory->fits_requests(bytes); };
   o.report_memory = [memory](std::size_t used) { memory->request_bytes = used; };
   o.update_metrics = [process = std::make_shared<process_metrics>(registry),
-                      lost = log_metrics(log, registry)] {
+                      lost = log_metrics(log, registry), longest_turns = turn_metrics(turns, registry)] {
     process->update();
     lost();
+    longest_turns();
   };
+  o.turns = turns;
   if (config.etcd) o.add_metrics = add_etcd_metrics;
   return o;
 }
@@ -272,6 +274,8 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
   auto registry = std::make_shared<prometheus::Registry>();
   const auto cluster = std::make_shared<known_cluster>();
   const auto alive = std::make_shared<liveness>();
+  const auto turns = std::make_shared<turn_times>(config.log.slow_request,
+                                                  [](const std::string& line) { spdlog::warn("{}", line); });
   const auto memory = make_process_memory(config.limits.memory_limit_bytes);
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
@@ -283,8 +287,8 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
   auto routes = options_of_routes(config, alive);
   routes.memory_room = [memory] { return memory->transient_room(); };
   routes.memory_fits = [memory](std::size_t bytes) { return memory->fits(bytes); };
-  auto loop = std::make_shared<net::event_loop>(options_of_frontend(config, cluster, memory, *log, *registry),
-                                                registry);
+  auto loop = std::make_shared<net::event_loop>(
+      options_of_frontend(config, cluster, memory, *log, turns, *registry), registry);
   const auto gateway = loop->serve<net::http_gateway>(gateway_options);
   if (!gateway) return cannot_listen(gateway.error());
   (*gateway)->mount(std::make_shared<net::rest_mount>((*gateway)->front(), **gateway, routes));
@@ -333,6 +337,7 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
                                               .archive = *archive,
                                               .uploads_end_ms = uploads_end_ms,
                                               .alive = alive,
+                                              .turns = turns,
                                               .address_problem = warn_of_loopback_names(config)});
   parts->restart = restart_commands_of(config, arguments);
   run_actors(std::move(parts), arguments.front().c_str(), **log, tls.certificates);

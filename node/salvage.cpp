@@ -69,7 +69,7 @@ result<value_losses> value_salvage::finish() {
 void value_salvage::find_losses() {
   const auto is_lost = [this](const blob& value) { return values_.has_stand_in(value.loaded().view()); };
   for (std::optional<std::string> from = ""; from;) {
-    auto found = state_.scan({"", *from}, std::size_t{1} << 20);
+    auto found = state_.scan({*from, ""}, std::size_t{1} << 20);
     for (auto& item : found.items) {
       if (is_lost(item.value))
         losses_.keys.push_back(std::move(item.key));

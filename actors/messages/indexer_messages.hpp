@@ -6,6 +6,7 @@
 #include "base/deadline.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
+#include "search/engine/part_set.hpp"
 #include "storage/state/access_table.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
@@ -27,6 +28,7 @@ struct routed_search {
   deadline due;
   caller_id caller = anonymous_caller;
   std::optional<collections_request> listing = {}; ///< answered in place of `request`, and as fresh
+  bool is_probe = false;      ///< It only asks whether this node is ready, and so waits for no backlog.
   bool lacks_vectors = false; ///< it has waited for them in vain, and falls back to words
 };
 
@@ -38,7 +40,7 @@ struct search_batch {
   storage::access_table access = {}; ///< that let them in; the index may be behind it
 };
 
-/// From the indexer to itself: do a bounded part of the background work of the indexes.
+/// From the indexer to itself: do the next steps of indexing, and of the background work of the indexes.
 struct merge_index {};
 
 /// A search worker or the saver has used up its turn, and waits for the answer. False, or a broken promise:
@@ -46,11 +48,18 @@ struct merge_index {};
 struct turn_request {
   std::uint64_t reader = 0; ///< from its job
   std::shared_ptr<std::promise<bool>> answer;
+  std::optional<search::part_set> parts = {}; ///< that the saver reads from now on
 };
 
 /// From the indexer to the Raft actor, for status reports.
 struct search_report {
   search_status status;
+};
+
+/// From the indexer to the Raft actor, whenever it changes: the keys of which many changes wait to be
+/// indexed.
+struct index_congestion {
+  key_ranges keys;
 };
 
 using indexer_actor = caf::typed_actor<
@@ -69,3 +78,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::merge_index)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::turn_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_report)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::index_congestion)

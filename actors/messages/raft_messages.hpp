@@ -96,7 +96,7 @@ using raft_actor = caf::typed_actor<
     caf::reacts_to<search_parts>, caf::reacts_to<watch_hub_ready>, caf::reacts_to<prepare_stop>,
     caf::reacts_to<uploader_ready>, caf::reacts_to<end_backup>,
     // from the indexer
-    caf::reacts_to<search_report>,
+    caf::reacts_to<search_report>, caf::reacts_to<index_congestion>,
     // from the peer identity actor, once
     caf::reacts_to<cluster_formed>,
     // from the peer identity actor

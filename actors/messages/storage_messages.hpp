@@ -10,6 +10,7 @@
 #include "storage/snapshots/sparse_chunk.hpp"
 #include "storage/state/change.hpp"
 #include "storage/state/key_ends.hpp"
+#include "storage/state/work.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
@@ -62,12 +63,26 @@ struct storage_facts {
   bool has_model = false; ///< The cluster has an embedding model.
 };
 
-/// Answers an apply_batch with the results of the entries that this process proposed, by proposal_id::number.
+/// Follows each turn that has applied entries, with the results of those that this process proposed, by
+/// proposal_id::number. An apply_batch may take several turns.
 struct applied_notice {
-  index_t done; ///< the last entry of the batch; facts.applied can be later if a snapshot was installed
+  index_t done; ///< the last entry of the turn; facts.applied can be later if a snapshot was installed
   storage_facts facts;
   std::vector<std::pair<std::uint64_t, command_result>> results;
-  std::vector<storage::lease_change> leases; ///< that were granted or have ended
+  std::vector<storage::lease_change> leases; ///< that were granted, have changed or have ended
+  /// Every lease, in the first notice after a start or an installed snapshot.
+  std::optional<std::vector<storage::lease_change>> all_leases = {};
+};
+struct apply_step {};
+struct compaction_step {};
+
+/// Asks how much work these commands would be if they were applied now.
+struct work_request {
+  std::vector<blob> commands;
+  storage::work_t enough = 0; ///< Larger estimates need not be exact.
+};
+struct work_estimates {
+  std::vector<storage::work_t> of_commands;
 };
 
 /// Asks for the current facts. They change between batches too, because compaction frees memory in the
@@ -94,6 +109,7 @@ struct routed_query {
   std::shared_ptr<const transaction> read_only = {};
   local_options local = {};
   bool is_renewal = false;
+  std::shared_ptr<const void> ticket = {}; ///< As long as it exists, the sender knows that the read waits.
 };
 
 /// Reads that need a state in which `index` is applied. They wait in the storage actor until it is.
@@ -133,13 +149,14 @@ struct read_view_items {
   std::vector<storage::key_change> items;
 };
 
-/// Requests the changes after a log index.
+/// Requests the changes after a position in the log.
 struct changes_request {
-  index_t after;
-  model_id model;            ///< the model the requester knows
-  bool wait = false;         ///< answer only when there are changes or another model
-  std::size_t bytes_max = 0; ///< of the changes; 0: none, only the position (state_machine::changes_after)
-  std::optional<storage::prefix_scan> scan = {}; ///< as many bytes of these values too
+  storage::feed_position after;
+  model_id model;                             ///< the model the requester knows
+  bool wait = false;                          ///< answer only when there are changes or another model
+  std::size_t changes_max = 0;                ///< 0: none, only the position (state_machine::changes_after)
+  std::optional<key_ranges::range> scan = {}; ///< asks for the first values of this range too
+  std::size_t scan_bytes_max = 0;
 };
 /// Requests values that wait for their vectors.
 struct pending_request {
@@ -170,19 +187,24 @@ struct events_request {
   /// Revisions that change none of these keys are left out, and end the waiting only at the next tick or
   /// position_request. Null: all keys.
   std::shared_ptr<const key_ranges> keys = {};
+  storage::watch_kind hub = {};
 };
 /// Requests the revision of the key space when this log index is applied.
 struct position_request {
   index_t index;
+  storage::watch_kind hub = {};
 };
 struct position {
   revision_t revision;
 };
-struct prepare_events {};
-struct count_step {};
+struct prepare_events {
+  storage::watch_kind hub = {};
+};
+struct read_step {};
 /// Keep the versions after this revision, even if the history is compacted. None: nobody watches.
 struct keep_events {
   std::optional<revision_t> after;
+  storage::watch_kind hub = {};
 };
 
 /// Hash the state when this entry is applied. Answered by state_hashed, unless a later order replaces it.
@@ -238,18 +260,18 @@ using storage_actor = caf::typed_actor<
     caf::replies_to<read_view_pull>::with<read_view_chunk>,
     // from the indexer; answered by about 1 MiB of keys and values
     caf::replies_to<read_view_items_pull>::with<read_view_items>,
-    // from the indexer. Only one such request waits at a time: a new one answers the waiting one with the
-    // current changes
+    // from the indexer. Only one such request waits at a time: a new one answers the waiting one with an
+    // empty batch
     caf::replies_to<changes_request>::with<storage::change_batch>,
     // from raft
-    caf::replies_to<leases_request>::with<all_leases>,
-    // from the watch hub; only one such request waits at a time
+    caf::replies_to<leases_request>::with<all_leases>, caf::replies_to<work_request>::with<work_estimates>,
+    // from the watch hubs; only one such request of each waits at a time
     caf::replies_to<events_request>::with<storage::event_batch>,
     caf::replies_to<position_request>::with<position>, caf::reacts_to<keep_events>,
     // from itself: visit a further part of the history for events_request
     caf::reacts_to<prepare_events>,
-    // from itself: go on counting a range at an older revision
-    caf::reacts_to<count_step>,
+    // from itself: go on with entries, with long reads, and with the compaction
+    caf::reacts_to<apply_step>, caf::reacts_to<read_step>, caf::reacts_to<compaction_step>,
     // from raft, and from itself to go on
     caf::reacts_to<hash_state>, caf::reacts_to<hash_keys>, caf::reacts_to<hash_step>,
     // from the embedder; waits in the same way
@@ -275,7 +297,11 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::position_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::position)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::keep_events)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::prepare_events)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::count_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::apply_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::read_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::compaction_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::work_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::work_estimates)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hash_state)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_hashed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hash_keys)

@@ -6,7 +6,7 @@
 #include "command/collection_table.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
-#include "storage/state/access_table.hpp"
+#include "storage/state/change.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
@@ -16,6 +16,11 @@
 #include <vector>
 
 namespace troupe {
+
+/// Says which hub answers a watch.
+inline storage::watch_kind kind_of(const watch_request& watch) {
+  return watch.filter.empty() ? storage::watch_kind::plain : storage::watch_kind::filtered;
+}
 
 /// A watch with the address for its answer.
 struct routed_watch {
@@ -52,6 +57,7 @@ using watch_hub_actor = caf::typed_actor<
 /// To the Raft actor, when the hub has been spawned, and again when it was replaced.
 struct watch_hub_ready {
   watch_hub_actor hub;
+  storage::watch_kind kind = {};
 };
 
 } // namespace troupe

@@ -3,6 +3,7 @@
 #include "actors/raft/raft_driver.hpp"
 #include "base/one_of.hpp"
 
+#include <array>
 #include <utility>
 
 namespace troupe {
@@ -35,7 +36,7 @@ public:
 
   raft_driver* driver = nullptr; ///< receives the responses
   search_parts search;
-  watch_hub_actor watches;
+  std::array<watch_hub_actor, storage::watch_kinds> watches;
   uploader_actor uploader;
   peer_identity_actor peer_identity; ///< null until the cluster has formed
   supervisor_actor supervisor;
@@ -66,7 +67,16 @@ private:
     self_->send(uploader, std::forward<T>(m));
   }
   void deliver(search_batch&& m) { self_->send(search.indexer, std::move(m)); }
-  void deliver(watch_batch&& m) { self_->send(watches, std::move(m)); }
+  /// Each hub gets the watches of its kind, and both get a batch without any.
+  void deliver(watch_batch&& m) {
+    auto all = std::exchange(m.watches, {});
+    std::array batches{m, m};
+    for (auto& w : all)
+      batches.at(number_of(kind_of(w.request))).watches.push_back(std::move(w));
+    for (std::size_t kind = 0; kind < batches.size(); ++kind)
+      if (all.empty() || !batches.at(kind).watches.empty())
+        self_->send(watches.at(kind), std::move(batches.at(kind)));
+  }
   void deliver(leadership&& m) {
     self_->send(search.embedder, m);
     for (const auto& one : search.named_embedders)
@@ -85,6 +95,9 @@ private:
   }
   void deliver(leases_request&& m) {
     self_->request(peers_.storage, caf::infinite, m).then(turn_for<const all_leases&>(driver));
+  }
+  void deliver(work_request&& m) {
+    self_->request(peers_.storage, caf::infinite, std::move(m)).then(turn_for<const work_estimates&>(driver));
   }
   void deliver(log_started&& m) {
     self_->request(peer_identity, caf::infinite, m).then(turn_for<log_started>(driver));
@@ -123,7 +136,8 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
         d->handle(parts);
         d->finish_turn();
       },
-      [=](const watch_hub_ready& hub) { out->watches = hub.hub; },
+      [=](const watch_hub_ready& hub) { out->watches.at(number_of(hub.kind)) = hub.hub; },
+      turn_for<index_congestion&>(d),
       [=](const uploader_ready& ready) {
         out->uploader = ready.uploader;
         d->handle(ready);

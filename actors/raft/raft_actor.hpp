@@ -4,6 +4,7 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/node_memory.hpp"
+#include "actors/raft/requests/costly_writes.hpp"
 #include "actors/raft/resources/history_policy.hpp"
 #include "actors/raft/resources/snapshot_policy.hpp"
 #include "actors/steady_clock.hpp"
@@ -64,6 +65,7 @@ struct raft_options {
 
   std::size_t writes_max = 65'536; ///< accepted and not answered
   std::size_t writes_bytes_max = 256u << 20;
+  write_work_limits write_work;
   std::size_t reads_max = 65'536;         ///< linearizable ones that wait for their read index
   std::size_t searches_max = 1'024;       ///< likewise
   std::int64_t no_leader_wait_ms = 2'500; ///< a write waits for a leader at most this long

@@ -30,7 +30,7 @@ struct embedded_write {
 using node_message =
     std::variant<raft::persist_batch, log_compaction, log_reset, release_log_reserve, log_committed,
                  seal_segment, raft::load_request, verify_log_part, verify_snapshot_part, apply_batch,
-                 query_batch, facts_request, leases_request, watch_batch, snapshot_trigger,
+                 query_batch, facts_request, leases_request, work_request, watch_batch, snapshot_trigger,
                  raft::snapshot_request, raft::incoming_chunk, backup_read, close_silent, search_batch,
                  embedded_write, leadership, log_started, level_in_force, members_known, log_lost,
                  ready_to_stop, process_ready, hash_state, hash_keys, record_divergence, backup::upload_order,

@@ -46,7 +46,7 @@ struct raft_driver::request_dispatch {
       to.writes_.accept(r, write, caller);
   }
   void operator()(const read_request& read) const {
-    if (!to.leases_.accept(r, read, caller)) to.reads_.accept(r, read, caller);
+    if (!to.leases_.time_reads.accept(r, read, caller)) to.reads_.accept(r, read, caller);
   }
   void operator()(const search_request& what) const {
     if (to.search_.accepts_search(r, caller)) to.reads_.accept(r, what, caller);
@@ -67,7 +67,9 @@ struct raft_driver::request_dispatch {
     listing.revision = to.ctx_.facts.revision;
     to.ctx_.answers.add(caller, answer{r.id, std::move(listing)});
   }
-  void operator()(const renew_leases_request& renewal) const { to.expiry_.accept(r, renewal, caller); }
+  void operator()(const renew_leases_request& renewal) const {
+    to.leases_.renewals.accept(r, renewal, caller);
+  }
   void operator()(const watch_request& watch) const { to.reads_.accept(r, watch, caller); }
   void operator()(const backup_request& backup) const {
     if (backup.covers)
@@ -109,10 +111,14 @@ struct raft_driver::peer_dispatch {
   }
   void operator()(const forward_member& change) const { to.members_.accept_forwarded(in.from, change); }
   void operator()(const member_answer& answered) const { to.members_.leader_answered(answered); }
-  void operator()(const forward_renewal& renewal) const { to.expiry_.accept_forwarded(in.from, renewal); }
-  void operator()(const renewal_counted& counted) const { to.expiry_.leader_answered(counted); }
-  void operator()(const lease_times_request& asked) const { to.leases_.accept_forwarded(in.from, asked); }
-  void operator()(lease_times_answer& times) const { to.leases_.leader_answered(times); }
+  void operator()(const forward_renewal& renewal) const {
+    to.leases_.renewals.accept_forwarded(in.from, renewal);
+  }
+  void operator()(const renewal_counted& counted) const { to.leases_.renewals.leader_answered(counted); }
+  void operator()(const lease_times_request& asked) const {
+    to.leases_.time_reads.accept_forwarded(in.from, asked);
+  }
+  void operator()(lease_times_answer& times) const { to.leases_.time_reads.leader_answered(times); }
   void operator()(const backup_progress& progress) const { to.backups_.peer_reported(in.from, progress); }
   void operator()(const forward_flush& flush) const {
     to.backups_.flushes().accept_forwarded(in.from, flush);
@@ -171,7 +177,7 @@ void raft_driver::handle(const peer_state& p) {
   ctx_.memory.peer_lost(p.peer);
   if (is_leader) {
     writes_.leader_lost();
-    expiry_.leader_lost();
+    leases_.renewals.leader_lost();
   }
   members_.peer_lost(p.peer);
   replicas_.peer_lost(p.peer);
@@ -198,8 +204,7 @@ void raft_driver::handle(applied_notice& notice) {
   search_.report_leadership();
   memory_.applied();
   backups_.applied();
-  expiry_.leases_changed(notice.leases);
-  expiry_.advance();
+  leases_.applied(notice);
   // Here and not only in maintain(): a node that is killed again and again may run for less than a second.
   upgrade_.advance();
   writes_.applied(notice.results);
@@ -211,7 +216,7 @@ void raft_driver::handle(const tick& t) {
   ctx_.memory.time_passed();
   if (ctx_.core) {
     ctx_.core->tick(now_ms);
-    expiry_.time_passed();
+    leases_.expiry.time_passed();
     committed_.time_passed();
     without_leader_.time_passed();
   }
@@ -222,9 +227,9 @@ void raft_driver::handle(const tick& t) {
     writes_.refuse_overdue();
     reads_.refuse_overdue();
     reads_.end_watches(refuse_watches(ctx_, stall_));
-    leases_.ask_again_and_refuse_overdue();
+    leases_.time_reads.ask_again_and_refuse_overdue();
     first_admin_.advance();
-    expiry_.submit_waiting_and_refuse_overdue();
+    leases_.renewals.submit_waiting_and_refuse_overdue();
     snapshots_.refuse_overdue();
     snapshots_.advance();
     transfers_.refuse_overdue();
@@ -248,6 +253,11 @@ void raft_driver::handle(const tick& t) {
     ctx_.memory.describe(ctx_.own_report->usage);
     disk_.tell_peers();
   }
+}
+
+void raft_driver::handle(const search_parts& parts) {
+  search_.set_available(bool{parts.indexer}, bool{parts.embedder});
+  writes_.paced().congestion_changed({}); // A new indexer has no backlog.
 }
 
 void raft_driver::handle(const prepare_stop&) {

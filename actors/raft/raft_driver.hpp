@@ -10,8 +10,7 @@
 #include "actors/raft/commit_notices.hpp"
 #include "actors/raft/core_start.hpp"
 #include "actors/raft/first_administrator.hpp"
-#include "actors/raft/leases/key_expiry.hpp"
-#include "actors/raft/leases/lease_reads.hpp"
+#include "actors/raft/leases/lease_parts.hpp"
 #include "actors/raft/members/leader_loss.hpp"
 #include "actors/raft/members/leader_transfers.hpp"
 #include "actors/raft/members/level_upgrade.hpp"
@@ -45,7 +44,8 @@ public:
   void handle(const persisted_notice& p);
   void handle(applied_notice& notice);
   void handle(const tick& t);
-  void handle(const search_parts& parts) { search_.set_available(bool{parts.indexer}, bool{parts.embedder}); }
+  void handle(const search_parts& parts);
+  void handle(index_congestion& now) { writes_.paced().congestion_changed(std::move(now.keys)); }
   void handle(const uploader_ready&) { backups_.uploader_started(); }
   void handle(end_backup) { backups_.end(); }
   void handle(const upload_progress& progress) { backups_.uploader_reported(progress); }
@@ -67,7 +67,8 @@ public:
   void handle(const snapshot_received& r);
   // Responses to its own requests.
   void handle(const storage_facts& now);
-  void handle(const all_leases& known) { expiry_.leases_known(known.leases); }
+  void handle(const all_leases& known) { leases_.expiry.leases_known(known.leases); }
+  void handle(const work_estimates& found) { writes_.estimated(found); }
   void handle(log_started) { start_.first_entry_recorded(); }
   void handle(const level_in_force& now) { upgrade_.recorded(now.level); }
 
@@ -96,8 +97,7 @@ private:
   client_writes writes_{ctx_};
   client_reads reads_{ctx_};
   access_gate gate_{ctx_, reads_, [this](auto& r, auto& caller) { accept(r, caller); }};
-  key_expiry expiry_{ctx_, reads_};
-  lease_reads leases_{ctx_, reads_, expiry_};
+  lease_parts leases_{ctx_, reads_};
   first_administrator first_admin_{ctx_, reads_};
   leader_transfers transfers_{ctx_};
   clean_stop stop_{ctx_};

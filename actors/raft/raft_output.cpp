@@ -75,6 +75,7 @@ void raft_driver::carry_out(raft::output& out) {
     snapshots_.log_grew(out.apply);
     backups_.committed(out.apply);
     committed_.applying(out.apply.back());
+    leases_.renewals.applying(out.apply);
     ctx_.out.send(apply_batch{std::move(out.apply)});
   }
   reads_.process(out);
@@ -99,7 +100,7 @@ void raft_driver::leadership_changed() {
   }
   members_reported_.needs_commit = true;
   ctx_.leader_since = core.last_index();
-  expiry_.leader_changed();
+  leases_.leader_changed();
   backups_.leader_changed();
   replicas_.leader_changed();
   search_.report_leadership();

@@ -11,7 +11,7 @@ namespace {
 
 void log_synonym_problems(const search::catalog& index) {
   constexpr std::size_t lines_max = 10;
-  const auto problems = index.synonym_problems();
+  const auto problems = index.rest().index->synonym_problems();
   for (const auto& p : problems.first(std::min(problems.size(), lines_max)))
     spdlog::warn("indexer: line {} of the synonyms is not used: {}", p.line, p.detail);
   if (problems.size() <= lines_max) return;
@@ -45,10 +45,14 @@ bool index_changes::put_all(std::span<storage::key_change> changes) const {
     }
     const bool has_vector =
         index.has_vectors() && change.embedding && change.embedding->outcome == embedding_outcome::embedded;
-    if (confirms || index.revision_of(change.key) != change.mod_revision) {
+    const bool is_new = loader != nullptr || index.revision_of(change.key) != change.mod_revision;
+    if (loader != nullptr)
+      loader->put(change.key, std::move(change.value), change.type, change.mod_revision, has_vector);
+    else if (is_new)
       index.put(change.key, std::move(change.value), change.type, change.mod_revision, has_vector);
-      if (change.key == synonyms_key) log_synonym_problems(index);
-    }
+    if (is_new && index.is_synonyms(change.key)) log_synonym_problems(index);
+    // The entry that has dropped them may be among the changes that were lost.
+    if (!is_new && !change.embedding) index.drop_client_vectors(change.key);
     if (has_vector) put_vectors(index, change);
   }
   return true;

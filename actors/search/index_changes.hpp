@@ -4,15 +4,14 @@
 
 #include "actors/messages/storage_messages.hpp"
 #include "actors/search/index_memory.hpp"
-#include "search/engine/catalog.hpp"
+#include "search/engine/catalog_loader.hpp"
 
 namespace troupe {
 
 struct index_changes {
   search::catalog& index;
   index_memory& memory;
-  std::string_view synonyms_key;
-  bool confirms = false; ///< the index was loaded, and is told of values that it has already
+  search::catalog_loader* loader = nullptr; ///< Not null: it has `index`, and is told of every value.
 
   /// Takes the values. False: the memory has run out midway.
   bool put_all(std::span<storage::key_change> changes) const;

@@ -1,6 +1,7 @@
 #include "actors/search/index_follower.hpp"
 
 #include "base/deliberate_bug.hpp"
+#include "search/engine/catalog_files.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -20,7 +21,17 @@ constexpr std::int64_t searched_lately_ms = 1'000;
 index_follower::index_follower(indexer_context& context, saved_indexes& saved, storage_actor storage,
                                std::function<void()> advanced)
     : context_(context), options_(context.options()), saved_(saved), storage_(std::move(storage)),
-      advanced_(std::move(advanced)), memory_(options_.memory) {}
+      advanced_(std::move(advanced)), memory_(options_.memory), updates_(context, memory_,
+                                                                         {[this] {
+                                                                            progress_changed();
+                                                                            go_on_scanning();
+                                                                          },
+                                                                          [this] { give_up_indexes(); }}) {
+  context_.on_settled = [this] {
+    progress_changed();
+    go_on_scanning();
+  };
+}
 
 template <class... Arguments, class Callback>
 auto index_follower::in_this_start(Callback callback) {
@@ -34,16 +45,12 @@ void index_follower::ask(Request request, caf::duration timeout, Then then) {
   context_.self()
       ->request(storage_, timeout, std::move(request))
       .then(in_this_start<Answer&>([this, then](Answer& answer) {
-              if constexpr (std::is_same_v<Answer, storage::change_batch>)
-                if (deliberately(bug::search_sees_half_a_batch))
-                  put_all(const_cast<search::catalog&>(context_.index()),
-                          std::span{answer.items}.first(answer.items.size() / 2));
               context_.change(in_this_start<search::catalog&>(
-                  [then, arrived = std::move(answer)](search::catalog& index) mutable {
-                    then(index, arrived);
+                  [this, then, arrived = std::move(answer)](search::catalog& index) mutable {
+                    then(loader() ? loader()->unfinished() : index, arrived);
                   }));
             }),
-            in_this_start<const caf::error&>([this](const caf::error&) { phase_ = failed{}; }));
+            in_this_start<const caf::error&>([this](const caf::error&) { fail(); }));
 }
 
 bool index_follower::keeps_vectors(const embedding_model& model, const collection_table& collections) const {
@@ -57,14 +64,16 @@ bool index_follower::keeps_documents(const embedding_model& model,
 
 void index_follower::start() {
   ++starts_;
-  reached_.ready = false;
-  adopts_until_.reset();
+  fetched_ = {};
+  marks_ = {};
+  fail(); // until the next phase is chosen below
   // The configuration was checked before the node started.
   auto empty = search::catalog::make({.scope = options_.scope,
                                       .text = memory_.is_short() ? std::nullopt : options_.text,
                                       .vectors = {},
                                       .rule_words = options_.rule_words});
   context_.replace_index(std::make_shared<search::catalog>(std::move(empty).value()));
+  updates_.reset({});
   publish_progress();
   const auto saved = memory_.is_short() ? std::nullopt : saved_.find_text();
   if (!saved) return open_view(nullptr);
@@ -80,7 +89,7 @@ void index_follower::await_log(index_t saved, changes_request next) {
                                    std::to_string(saved.value) + ", and the log ends at " +
                                    std::to_string(end.value));
         if (position.upto >= saved) return load_text(position);
-        await_log(saved, {position.upto, position.embedding.id, true});
+        await_log(saved, {{position.upto}, position.embedding.id, true});
         phase_ = awaiting_log{std::move(position), context_.time()};
       });
 }
@@ -107,143 +116,193 @@ void index_follower::scan_without_file(const std::string& why) {
   open_view(nullptr);
 }
 
-void index_follower::open_view(std::shared_ptr<search::catalog> loaded) {
-  phase_ = scanning{loaded != nullptr};
-  if (loaded) context_.replace_index(std::move(loaded));
+search::catalog_loader* index_follower::loader() const {
+  const auto* scan = std::get_if<scanning>(&phase_);
+  return scan ? scan->loader.get() : nullptr;
+}
+
+void index_follower::open_view(std::shared_ptr<search::catalog_loader> from_file) {
+  context_.loading = from_file ? &from_file->unfinished() : nullptr;
+  phase_ = scanning{std::move(from_file)};
   ask<read_view_opened>(open_read_view_request{}, caf::duration{storage_timeout},
                         [this](search::catalog& index, const read_view_opened& view) {
-                          if (view.number == 0) {
-                            phase_ = failed{}; // too many read views are open
-                            return;
-                          }
+                          if (view.number == 0) return fail(); // too many read views are open
                           use_model(index, view.embedding);
-                          index.use(view.collections);
-                          if (index.has_vectors()) adopts_until_ = saved_.load_vectors(index);
-                          reached_.applied = view.meta.index;
-                          reached_.indexed = view.revision;
+                          loader() ? loader()->use(view.collections) : index.use(view.collections);
+                          if (index.has_vectors()) marks_.adopts_until = saved_.load_vectors(index);
+                          position_ = {view.meta.index};
+                          fetched_.applied = view.meta.index;
+                          fetched_.indexed = view.revision;
                           if (keeps_documents()) return pull_items(view.number);
                           context_.self()->send(storage_, close_read_view{view.number});
-                          end_scan(index);
+                          end_scan();
                         });
 }
 
 void index_follower::pull_items(std::uint64_t view) {
   ask<read_view_items>(read_view_items_pull{view}, caf::duration{storage_timeout},
                        [this, view](search::catalog& index, read_view_items& arrived) {
-                         if (!arrived.ok) {
-                           phase_ = failed{}; // the read view has expired
-                           return;
-                         }
-                         const bool fits = put_all(index, arrived.items);
+                         if (!arrived.ok) return fail(); // the read view has expired
+                         const bool fits = index_changes{index, memory_, loader()}.put_all(arrived.items);
                          if (fits && !arrived.done) return pull_items(view);
                          context_.self()->send(storage_, close_read_view{view});
-                         fits ? end_scan(index) : give_up_indexes();
+                         fits ? end_scan() : give_up_indexes();
                        });
 }
 
-void index_follower::end_scan(search::catalog& index) {
-  if (std::get<scanning>(phase_).from_file) {
-    if (index.drop_some_unconfirmed())
-      return context_.change_later(
-          in_this_start<search::catalog&>([this](search::catalog& same) { end_scan(same); }));
-    spdlog::info("indexer: the saved text index had {} of {} values", index.confirmed(),
-                 index.size().documents);
+void index_follower::fail() {
+  context_.loading = nullptr;
+  phase_ = failed{};
+}
+
+void index_follower::end_scan() {
+  if (auto* from_file = loader()) {
+    auto finished = from_file->finish_some();
+    if (!finished) return context_.later(in_this_start<>([this] { end_scan(); }));
+    spdlog::info("indexer: the saved text index had {} of {} values", from_file->confirmed(),
+                 finished->size().documents);
+    context_.loading = nullptr;
+    context_.replace_index(std::make_shared<search::catalog>(*std::move(finished)));
   }
+  updates_.reset(fetched_);
   context_.want_merge();
   pull_changes(false);
 }
 
 void index_follower::pull_changes(bool refreshes) {
-  phase_ = pulling{refreshes};
   const bool keeps = keeps_documents();
-  const auto& index = context_.index();
-  // A rebuild may need values at any moment, so until it is done no request waits for a change.
-  changes_request asked{reached_.applied, embedding_.id,
-                        reached_.ready && keeps && index.settled() && !refreshes,
-                        keeps ? options_.pull_bytes : 0};
-  const auto scan = index.next_scan();
-  if (scan && keeps) asked.scan = {scan->prefix, scan->from};
+  const auto scan = updates_.next_scan();
+  // A batch that was not complete is followed by one that is not empty.
+  const bool waits = marks_.ready && keeps && !scan && !refreshes;
+  phase_ = pulling{refreshes, waits};
+  changes_request asked{position_, embedding_.id, waits, keeps ? options_.pull_changes : 0};
+  if (scan && keeps) asked.scan = scan->keys;
+  asked.scan_bytes_max = options_.scan_bytes;
   // No time-out: storage answers when something has changed.
-  ask<storage::change_batch>(std::move(asked), caf::infinite,
-                             [this, keeps, scan](search::catalog& changed, storage::change_batch& batch) {
-                               use_changes(changed, batch, keeps, scan);
-                             });
+  context_.self()
+      ->request(storage_, caf::infinite, std::move(asked))
+      .then(in_this_start<storage::change_batch&>(
+                [this, keeps, scan, pull = ++pulls_](storage::change_batch& batch) {
+                  if (pull == pulls_) receive(batch, keeps, scan);
+                }),
+            in_this_start<const caf::error&>([this](const caf::error&) { fail(); }));
+}
+
+void index_follower::go_on_scanning() {
+  const auto* pull = std::get_if<pulling>(&phase_);
+  const bool is_quiet = (pull && pull->waits) || std::holds_alternative<resting>(phase_) ||
+                        std::holds_alternative<idle>(phase_);
+  if (is_quiet && updates_.next_scan()) pull_changes(false);
 }
 
 /// `keeps` and `scan`: what the request for this batch has asked for.
-void index_follower::use_changes(search::catalog& index, storage::change_batch& batch, bool keeps,
-                                 const std::optional<search::scan_position>& scan) {
-  if (batch.behind)
-    spdlog::warn("indexer: the changes after log index {} are no longer kept; rebuilding the index",
-                 reached_.applied.value);
+void index_follower::receive(storage::change_batch& batch, bool keeps,
+                             const std::optional<planned_scan>& scan) {
   // Another model can decide whether there is anything to index.
-  if (batch.behind || keeps_documents(batch.embedding.model, batch.collections) != keeps) return start();
-  if (!follow(index, batch, scan)) return give_up_indexes();
-  publish_progress();
-  if (options_.memory->is_tight()) publish(context_.size()); // for the message of a refusal
+  if (keeps_documents(batch.embedding.model, batch.collections) != keeps) return start();
+  phase_ = pulling{};
+  note_access(batch.access);
+  if (deliberately(bug::search_sees_half_a_batch)) {
+    auto half = batch.items;
+    half.resize(half.size() / 2);
+    index_changes{const_cast<search::catalog&>(context_.index()), memory_}.put_all(half);
+  }
+  if (batch.embedding.id == embedding_.id &&
+      batch.collections.version() == context_.index().table().version() && batch.dropped.empty())
+    return follow(batch, keeps, scan);
+  context_.change(in_this_start<search::catalog&>(
+      [this, keeps, scan, arrived = std::move(batch)](search::catalog& index) mutable {
+        use_settings(index, arrived);
+        follow(arrived, keeps, scan);
+      }));
+  advanced_(); // Stale searches do not wait while a slow one holds that change up.
+}
+
+void index_follower::use_settings(search::catalog& index, const storage::change_batch& batch) {
+  const auto before = index.table();
+  const bool has_new_model = batch.embedding.id != embedding_.id;
+  if (has_new_model) use_model(index, batch.embedding);
+  index.use(batch.collections);
+  for (const auto& prefix : batch.dropped)
+    index.drop_vectors(prefix);
+  const key_ranges dropped{batch.dropped};
+  updates_.settings_changed([&](std::string_view key) {
+    return has_new_model || dropped.contains(key) ||
+           before.embedded_since(key) != batch.collections.embedded_since(key);
+  });
+  context_.want_merge();
+}
+
+void index_follower::note_vectors(storage::change_batch& batch) {
+  unembedded_ = batch.pending;
+  given_up_ = batch.failed;
+  if (std::exchange(retries_, batch.retries) != batch.retries) options_.on_embeddings_retry();
+  context_.backlog.limit_vectors(batch.vector_revision, batch.by_model);
+  if (!batch.complete) return;
+  fetched_.vectors = batch.vector_revision;
+  fetched_.by_model = std::move(batch.by_model);
+  fetched_.other_vectors = batch.collections.has_models() ? batch.revision : revision_t{};
+}
+
+void index_follower::follow(storage::change_batch& batch, bool keeps,
+                            const std::optional<planned_scan>& scan) {
+  const bool had_items = !batch.items.empty();
+  const auto start = starts_;
+  position_ = {batch.upto, batch.changes_after_upto};
+  if (batch.is_of_snapshot) marks_.snapshot = batch.upto;
+  updates_.add(batch, scan);
+  note_vectors(batch);
+  if (batch.complete) {
+    fetched_.applied = batch.upto;
+    fetched_.indexed = batch.revision;
+    fetched_.ready = true;
+    if (!marks_.ready) marks_.ready = batch.upto;
+    updates_.close(fetched_);
+  }
+  if (start != starts_) return; // The memory has run out.
   const auto now = context_.time();
   const bool is_searched = searched_ms_ && now < *searched_ms_ + searched_lately_ms;
-  if (keeps || !index.settled()) context_.want_merge();
-  if (!keeps && index.settled()) {
+  const bool scans = updates_.next_scan().has_value();
+  if (!keeps && !scans) {
     phase_ = idle{};
-  } else if (options_.rest_ms == 0 || is_searched || !batch.complete || batch.items.empty() ||
-             !index.settled()) {
+  } else if (options_.rest_ms == 0 || is_searched || !batch.complete || !had_items || scans) {
     pull_changes(false);
   } else {
     phase_ = resting{now + options_.rest_ms};
     context_.self()->delayed_send(context_.self(), std::chrono::milliseconds(options_.rest_ms),
                                   tick{now + options_.rest_ms});
   }
-  advanced_();
+  progress_changed();
+  context_.gate().proceed();
 }
 
-/// False: the memory has run out midway.
-bool index_follower::follow(search::catalog& index, storage::change_batch& batch,
-                            const std::optional<search::scan_position>& scan) {
-  note_access(batch.access);
-  if (batch.embedding.id != embedding_.id) use_model(index, batch.embedding);
-  index.use(batch.collections);
-  for (const auto& prefix : batch.dropped)
-    index.drop_vectors(prefix);
-  if (!put_all(index, batch.items) || (batch.scanned && !put_all(index, batch.scanned->items))) return false;
-  if (scan) index.scanned(*scan, batch.scanned ? batch.scanned->next : std::nullopt);
-  reached_.applied = batch.upto;
-  reached_.indexed = batch.revision;
-  unembedded_ = batch.pending;
-  given_up_ = batch.failed;
-  if (std::exchange(retries_, batch.retries) != batch.retries) options_.on_embeddings_retry();
-  reached_.vectors = std::min(reached_.vectors, batch.vector_revision); // values may wait again
-  for (const auto& [alias, revision] : batch.by_model) {
-    auto& known = reached_.by_model.try_emplace(alias, revision).first->second;
-    known = std::min(known, revision);
+void index_follower::progress_changed() {
+  const bool was_ready = context_.progress.ready;
+  publish_progress();
+  if (options_.memory->is_tight()) publish(context_.size()); // for the message of a refusal
+  const auto& reached = context_.progress;
+  if (reached.ready && marks_.adopts_until && reached.indexed >= *marks_.adopts_until) {
+    marks_.adopts_until.reset();
+    context_.change(in_this_start<search::catalog&>([this](search::catalog& index) {
+      drop_unadopted(index);
+      context_.want_merge();
+    }));
   }
-  if (!batch.complete) return true;
-  reached_.vectors = batch.vector_revision;
-  reached_.by_model = std::move(batch.by_model);
-  reached_.other_vectors = batch.collections.has_models() ? batch.revision : revision_t{};
-  if (adopts_until_ && reached_.indexed >= *adopts_until_) {
-    adopts_until_.reset();
-    index.drop_unadopted();
+  if (reached.ready && !was_ready && !memory_.is_short()) {
+    const auto size = context_.index().size();
+    spdlog::info("indexer: ready revision={} documents={} terms={} vectors={}", reached.indexed.value,
+                 size.documents, size.terms, size.vectors);
   }
-  if (std::exchange(reached_.ready, true) || memory_.is_short()) return true;
-  const auto size = index.size();
-  spdlog::info("indexer: ready revision={} documents={} terms={} vectors={}", reached_.indexed.value,
-               size.documents, size.terms, size.vectors);
-  return true;
+  advanced_();
 }
 
 void index_follower::use_model(search::catalog& index, const storage::embedding_state& embedding) {
   embedding_ = embedding;
-  reached_.vectors = reached_.other_vectors = {};
+  context_.backlog.limit_vectors({}, {});
   auto graph = options_.vectors && !memory_.is_short() ? std::optional{options_.graph} : std::nullopt;
   if (graph) graph->seed = options_.seed;
   if (auto done = index.use_model(embedding.model, graph); !done)
     spdlog::error("indexer: no vectors of this model are kept: {}", done.error().detail);
-}
-
-bool index_follower::put_all(search::catalog& index, std::span<storage::key_change> changes) {
-  const auto* scan = std::get_if<scanning>(&phase_);
-  return index_changes{index, memory_, options_.scope.synonyms_key, scan && scan->from_file}.put_all(changes);
 }
 
 void index_follower::on_tick(bool searches_wait) {
@@ -275,7 +334,7 @@ bool index_follower::is_refreshing() const {
 void index_follower::tend() {
   if (std::holds_alternative<idle>(phase_)) pull_changes(false);
   if (options_.memory->snapshot_needs_room) return give_up_indexes();
-  if (!reached_.ready || !memory_.try_again(index_settings())) return;
+  if (!context_.progress.ready || !memory_.try_again(index_settings())) return;
   spdlog::info("indexer: memory is available again, rebuilding the indexes");
   start();
 }
@@ -290,18 +349,19 @@ void index_follower::give_up_indexes() {
                   "use. Keys are served without them",
                   options_.memory->resident() >> 20, options_.memory->limit() >> 20);
   // The saved text index may have many values that are gone.
-  const auto* scan = std::get_if<scanning>(&phase_);
-  const bool from_file = std::holds_alternative<loading>(phase_) || (scan && scan->from_file);
+  const bool from_file = std::holds_alternative<loading>(phase_) || loader() != nullptr;
   if (from_file && !for_snapshot) saved_.remove(search::index_kind::text);
-  memory_.given_up(!reached_.ready && !from_file, index_settings());
+  memory_.given_up(!context_.progress.ready && !from_file, index_settings());
   start();
   publish({});
 }
 
 void index_follower::publish_progress() {
-  context_.progress = reached_.ready ? reached_ : index_progress{};
-  const auto indexed = std::max(reached_.applied, options_.log_end);
-  memory_.publish(reached_.ready, keeps_documents() ? std::optional{indexed} : std::nullopt);
+  auto reached = context_.backlog.progress();
+  const bool is_ready = marks_.ready && (context_.progress.ready || reached.applied >= *marks_.ready);
+  const auto indexed = std::max(reached.applied, options_.log_end);
+  context_.progress = is_ready ? std::move(reached) : index_progress{};
+  memory_.publish(is_ready && !follows_snapshot(), keeps_documents() ? std::optional{indexed} : std::nullopt);
 }
 
 void index_follower::publish(const search::engine::sizes& size) const {

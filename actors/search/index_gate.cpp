@@ -1,62 +1,49 @@
 #include "actors/search/index_gate.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace troupe {
 
-namespace {
-
-template <class T>
-T take_front(std::deque<T>& queue) {
-  auto first = std::move(queue.front());
-  queue.pop_front();
-  return first;
-}
-
-} // namespace
-
 void index_gate::add_search(search one) {
-  if (!closed_) waiting_.push_back(std::move(one));
+  if (!closed_) waiting_.push_back({++last_, std::move(one)});
   proceed();
 }
 
-index_gate::reader index_gate::add_saver(std::function<bool()> is_wanted) {
+index_gate::reader index_gate::add_saver(std::function<bool()> is_wanted, part_set parts) {
   const auto who = ++last_;
-  readers_.emplace(who, open_reader{kind::saver, {{}, std::move(is_wanted)}});
-  ++savers_;
+  readers_.emplace(who, open_reader{kind::saver, {who, {{}, std::move(is_wanted)}}, std::move(parts)});
   proceed();
   return who;
 }
 
-void index_gate::change(std::function<void()> action) {
-  if (changes_.empty()) ahead_ = waiting_.size();
-  changes_.push_back(std::move(action));
+void index_gate::change(std::function<void()> action, changed_parts parts) {
+  changes_.push_back({++last_, std::move(action), std::move(parts)});
   proceed();
 }
 
-void index_gate::next_turn(reader who, std::function<void(bool)> answer) {
+void index_gate::next_turn(reader who, std::function<void(bool)> answer, std::optional<part_set> parts) {
   auto& one = readers_.at(who);
   if (!may_go_on(one) || (one.is == kind::quick && !has_slow_room())) return answer(false);
   if (one.is == kind::quick) {
     one.is = kind::slow;
     --quick_;
     ++slow_;
-    if (one.passes) ++slow_passing_;
   }
+  if (parts) one.parts = *std::move(parts);
   one.answer = std::move(answer);
   (one.is == kind::saver ? paused_savers_ : paused_searches_).push_back(who);
   proceed();
 }
 
 bool index_gate::may_go_on(const open_reader& one) const {
-  return !one.passes || (is_held() && one.turns < passing_turns_max);
+  return !one.passes || (one.turns < passing_turns_max && way_of(one.of.number, one.parts) != way::blocked);
 }
 
-index_gate::search index_gate::remove(reader who) {
+index_gate::waiting_search index_gate::remove(reader who) {
   auto one = std::move(readers_.at(who));
   readers_.erase(who);
-  --(one.is == kind::saver ? savers_ : one.is == kind::slow ? slow_ : quick_);
-  if (one.is == kind::slow && one.passes) --slow_passing_;
+  if (one.is != kind::saver) --(one.is == kind::slow ? slow_ : quick_);
   return std::move(one.of);
 }
 
@@ -72,19 +59,12 @@ void index_gate::repeat(reader who) {
 }
 
 void index_gate::expire() {
-  std::size_t place = 0;
-  const auto were_ahead = ahead_;
-  const auto has_expired = [](const search& one) {
-    if (one.is_wanted()) return false;
-    one.expire();
+  const auto has_expired = [](const waiting_search& one) {
+    if (one.what.is_wanted()) return false;
+    one.what.expire();
     return true;
   };
-  std::erase_if(waiting_, [&](const search& one) {
-    const bool was_ahead = place++ < were_ahead;
-    if (!has_expired(one)) return false;
-    if (was_ahead) --ahead_;
-    return true;
-  });
+  std::erase_if(waiting_, has_expired);
   std::erase_if(repeats_, has_expired);
   proceed();
 }
@@ -93,57 +73,96 @@ void index_gate::close() {
   closed_ = true;
   waiting_.clear();
   repeats_.clear();
-  ahead_ = 0;
   proceed();
 }
 
 void index_gate::proceed() {
   if (std::exchange(proceeding_, true)) return;
-  while (step()) {
+  while (make_a_change() || (has_slow_room() && begin_one(repeats_, kind::slow)) ||
+         (quick_ < threads_ && begin_one(waiting_, kind::quick)) || resume_search() || resume_saver()) {
   }
   proceeding_ = false;
 }
 
-/// Returns whether it has done something.
-bool index_gate::step() {
-  const bool change_waits = !changes_.empty();
-  const auto slow_turns = slow_ - paused_searches_.size();
-  if (change_waits && ahead_ == 0 && quick_ == 0 && slow_ == 0 && !is_held()) {
-    take_front(changes_)();
-  } else if (!repeats_.empty() && !change_waits && has_slow_room()) {
-    begin(repeats_, kind::slow, false);
-  } else if (!waiting_.empty() && quick_ < threads_ && (!change_waits || ahead_ > 0 || is_held())) {
-    const bool passes = change_waits && ahead_ == 0;
-    if (ahead_ > 0) --ahead_;
-    begin(waiting_, kind::quick, passes);
-  } else if (!paused_searches_.empty() && (slow_turns == 0 || slow_turns + quick_ < threads_)) {
-    resume_search();
-  } else {
-    return !paused_savers_.empty() && resume_saver();
-  }
+/// A change waits for the open readers of its parts, and for the searches of them that came before it.
+bool index_gate::may_change(const waiting_change& one) const {
+  if (readers_.empty() && waiting_.empty()) return true;
+  const auto parts = one.parts();
+  for (const auto& [who, open] : readers_)
+    if (!(open.is == kind::saver && open.answer) && open.parts.overlaps(parts)) return false;
+  for (auto next = waiting_.begin(); next != waiting_.end() && next->number < one.number; ++next)
+    if (const auto read = next->what.parts(); read && read->overlaps(parts)) return false;
   return true;
 }
 
-void index_gate::begin(std::deque<search>& from, kind as, bool passes) {
-  auto one = take_front(from);
-  const auto who = ++last_;
-  if (!one.begin(who, as == kind::slow)) return;
-  readers_.emplace(who, open_reader{as, std::move(one), passes});
-  ++(as == kind::slow ? slow_ : quick_);
+bool index_gate::make_a_change() {
+  const auto next = std::ranges::find_if(changes_, [this](const auto& one) { return may_change(one); });
+  if (next == changes_.end()) return false;
+  const auto action = std::move(next->action);
+  changes_.erase(next);
+  action();
+  return true;
 }
 
-void index_gate::resume_search() {
-  auto& one = readers_.at(take_front(paused_searches_));
-  const bool goes_on = !closed_ && may_go_on(one) && one.of.is_wanted();
+bool index_gate::is_held(const part_set& parts, bool counts_saver) const {
+  return std::ranges::any_of(readers_, [&](const auto& entry) {
+    const auto& one = entry.second;
+    const bool is_long =
+        one.is == kind::saver ? counts_saver && !one.answer : one.is == kind::slow && !one.passes;
+    return is_long && one.parts.overlaps(parts);
+  });
+}
+
+index_gate::way index_gate::way_of(arrival number, const part_set& parts) const {
+  auto found = way::free;
+  for (auto next = changes_.begin(); next != changes_.end() && next->number < number; ++next) {
+    const auto changed = next->parts();
+    if (!changed.overlaps(parts)) continue;
+    if (!is_held(changed)) return way::blocked;
+    found = way::passes;
+  }
+  return found;
+}
+
+/// A search that begins again as a slow one passes no change, whenever that has come.
+bool index_gate::begin_one(std::deque<waiting_search>& from, kind as) {
+  for (auto next = from.begin(); next != from.end(); ++next) {
+    auto parts = next->what.parts();
+    if (!parts) continue;
+    const auto its_way = way_of(as == kind::slow ? last_ + 1 : next->number, *parts);
+    if (its_way == way::blocked || (as == kind::slow && its_way == way::passes)) continue;
+    auto one = std::move(*next);
+    from.erase(next);
+    const auto who = ++last_;
+    if (!one.what.begin(who, as == kind::slow)) return true;
+    readers_.emplace(who, open_reader{as, std::move(one), *std::move(parts), its_way == way::passes});
+    ++(as == kind::slow ? slow_ : quick_);
+    return true;
+  }
+  return false;
+}
+
+bool index_gate::resume_search() {
+  const auto slow_turns = slow_ - paused_searches_.size();
+  if (paused_searches_.empty() || (slow_turns != 0 && slow_turns + quick_ >= threads_)) return false;
+  auto& one = readers_.at(paused_searches_.front());
+  paused_searches_.pop_front();
+  const bool goes_on = !closed_ && may_go_on(one) && one.of.what.is_wanted();
   ++one.turns;
   std::exchange(one.answer, nullptr)(goes_on);
+  return true;
 }
 
 /// A job that is not wanted ends without regard to changes: the saver's next job may be what they wait for.
 bool index_gate::resume_saver() {
+  if (paused_savers_.empty()) return false;
   auto& one = readers_.at(paused_savers_.front());
-  const bool is_wanted = one.of.is_wanted();
-  if (is_wanted && !changes_.empty() && slow_ == slow_passing_) return false;
+  const bool is_wanted = one.of.what.is_wanted();
+  const auto comes_first = [&](const waiting_change& change) {
+    const auto changed = change.parts();
+    return changed.overlaps(one.parts) && !is_held(changed, false);
+  };
+  if (is_wanted && std::ranges::any_of(changes_, comes_first)) return false;
   paused_savers_.pop_front();
   std::exchange(one.answer, nullptr)(is_wanted);
   return true;

@@ -1,13 +1,18 @@
 #pragma once
 
 // Decides who reads the index, and when it changes. Readers are searches and the saver; they run on other
-// threads, in turns of a few milliseconds. The index changes only while no search is open and the saver is
-// between two turns. Decision 30 gives the reasons for the rules.
+// threads, in turns of a few milliseconds. A part of the index changes only while no search that reads it is
+// open, and the saver is between two turns or writes another part. Decision 30 gives the reasons for the
+// rules.
+
+#include "search/engine/part_set.hpp"
 
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <list>
 #include <map>
+#include <optional>
 
 namespace troupe {
 
@@ -15,6 +20,7 @@ namespace troupe {
 class index_gate {
 public:
   using reader = std::uint64_t;
+  using part_set = troupe::search::part_set;
   struct search {
     /// Hands it to a worker. False: it was answered without one.
     std::function<bool(reader, bool is_slow)> begin;
@@ -22,7 +28,12 @@ public:
     std::function<bool()> is_wanted;
     /// In place of begin(), if it is no longer wanted while it waits. Must not call the gate.
     std::function<void()> expire = {};
+    /// Returns the parts that it would read if it began now. Returns nothing if further changes have to come
+    /// first, because the index has half of a transaction. Must not call the gate.
+    std::function<std::optional<part_set>()> parts = part_set::all;
   };
+  /// Returns the parts that a change would touch if it were made now. Must not call the gate.
+  using changed_parts = std::function<part_set()>;
 
   /// A slow search is one that needs a second turn. It holds a worker and the memory of its matches.
   static constexpr std::size_t slow_per_thread = 4;
@@ -35,63 +46,77 @@ public:
 
   std::size_t waiting() const { return waiting_.size() + repeats_.size(); }
   bool full() const { return waiting() >= waiting_max; }
-  /// A slow search or the saver reads, so a change has to wait, and later searches may pass it.
-  bool is_held() const { return slow_ > slow_passing_ || savers_ > paused_savers_.size(); }
   /// Precondition: not full().
   void add_search(search one);
-  /// The saver's first turn begins at once, so call this from a change, or for a job with an index of its
-  /// own.
-  reader add_saver(std::function<bool()> is_wanted);
-  /// Calls the function when nobody reads. Each caller has at most one waiting.
-  void change(std::function<void()> action);
+  /// The saver's first turn begins at once, so call this from a change of these parts.
+  reader add_saver(std::function<bool()> is_wanted, part_set parts = part_set::all());
+  /// Calls the function when nobody reads these parts. A change does not wait for one of other parts.
+  void change(std::function<void()> action, changed_parts parts = part_set::all);
 
-  /// The reader has used up its turn. answer(false): it has to give up.
-  void next_turn(reader who, std::function<void(bool)> answer);
+  /// The reader has used up its turn. answer(false): it has to give up. The saver may name other parts for
+  /// its next turns.
+  void next_turn(reader who, std::function<void(bool)> answer, std::optional<part_set> parts = {});
   /// The reader has ended or given up.
   void end(reader who);
   /// As end(), and the search begins again when it may be slow.
   void repeat(reader who);
   /// Ends the waiting searches that are no longer wanted.
   void expire();
+  /// Does all that has become due. Call it when search::parts() may have another answer without a change.
+  void proceed();
   /// Drops the waiting searches and all later ones, and gives the others no further turn.
   void close();
 
 private:
+  /// Searches and changes are numbered in the order in which they come.
+  using arrival = std::uint64_t;
   enum class kind : std::uint8_t {
     quick, ///< in its first turn
     slow,
     saver,
   };
+  struct waiting_search {
+    arrival number;
+    search what;
+  };
+  struct waiting_change {
+    arrival number;
+    std::function<void()> action;
+    changed_parts parts;
+  };
   struct open_reader {
     kind is;
-    search of;
-    bool passes = false; ///< it came after a change that waits
+    waiting_search of;
+    part_set parts;
+    bool passes = false; ///< it came after a change of its parts that waits
     std::size_t turns = 1;
     std::function<void(bool)> answer = {}; ///< null: it has a turn
   };
+  /// What the changes that came before a search mean for it.
+  enum class way : std::uint8_t { free, passes, blocked };
 
-  void proceed();
-  bool step();
-  void begin(std::deque<search>& from, kind as, bool passes);
+  bool make_a_change();
+  bool may_change(const waiting_change& one) const;
+  /// Whether a change of these parts has to wait long, so that later searches may pass it.
+  bool is_held(const part_set& parts, bool counts_saver = true) const;
+  way way_of(arrival number, const part_set& parts) const;
+  bool begin_one(std::deque<waiting_search>& from, kind as);
   bool may_go_on(const open_reader& one) const;
+  bool resume_search();
   bool resume_saver();
-  void resume_search();
-  search remove(reader who);
+  waiting_search remove(reader who);
   bool has_slow_room() const { return slow_ < threads_ * slow_per_thread; }
 
   std::size_t threads_;
-  reader last_ = 0;
+  std::uint64_t last_ = 0; ///< of arrivals and readers
   std::map<reader, open_reader> readers_;
   std::size_t quick_ = 0; ///< of the readers
   std::size_t slow_ = 0;
-  std::size_t slow_passing_ = 0; ///< of the slow ones
-  std::size_t savers_ = 0;
   std::deque<reader> paused_searches_;
   std::deque<reader> paused_savers_;
-  std::deque<search> waiting_;
-  std::deque<search> repeats_;
-  std::deque<std::function<void()>> changes_;
-  std::size_t ahead_ = 0; ///< of the waiting searches, those that came before the waiting changes
+  std::deque<waiting_search> waiting_;
+  std::deque<waiting_search> repeats_;
+  std::list<waiting_change> changes_;
   bool closed_ = false;
   bool proceeding_ = false;
 };

@@ -1,6 +1,7 @@
 #include "actors/search/index_saver_actor.hpp"
 
 #include "actors/unreadable_value.hpp"
+#include "search/engine/catalog_files.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -8,25 +9,26 @@ namespace troupe {
 
 namespace {
 
-result<void> write_index(const indexer_options& o, const save_index& job, search::pace pacing) {
+result<void> write_index(const indexer_options& o, const save_index& job, turn_meter& meter) {
   const auto& path = o.file_of(job.of);
   auto room =
       search::make_room_for_index_file(*o.files, path, job.bytes, o.log_room_bytes + o.snapshot_bytes());
   if (!room) return room;
+  search::part_entry enter;
+  if (o.own_threads) enter = [&meter](const search::part_set& parts) { meter.go_on_with(parts); };
   return job.of == search::index_kind::text
-             ? job.index->save_text(*o.files, path, {o.cluster(), job.applied}, pacing)
-             : job.index->save_vectors(*o.files, path);
+             ? save_text(*job.index, *o.files, path, {o.cluster(), job.applied}, {&meter}, enter)
+             : save_vectors(*job.index, *o.files, path, enter);
 }
 
 saver_job_end read_text_index(const indexer_options& o, const load_text_index& job, search::pace pacing) {
-  auto index =
-      std::make_shared<search::catalog>(search::catalog::make({o.scope, o.text, std::nullopt}).value());
-  index->use(job.collections);
-  const auto unused = index->load_text(*o.files, o.text_file, pacing);
-  if (!unused) return {false, unused.error()};
-  for (const auto& why : *unused)
+  auto index = search::catalog::make({o.scope, o.text, std::nullopt}).value();
+  index.use(job.collections);
+  auto loader = search::catalog_loader::load(std::move(index), *o.files, o.text_file, pacing);
+  if (!loader) return {false, loader.error()};
+  for (const auto& why : loader->unused())
     spdlog::warn("indexer: rebuilding the text index: {}", why);
-  return {false, std::nullopt, std::move(index)};
+  return {false, std::nullopt, std::make_shared<search::catalog_loader>(*std::move(loader))};
 }
 
 } // namespace
@@ -41,7 +43,7 @@ index_saver_actor::behavior_type index_saver_behavior(index_saver_pointer self,
       [options, &meter](const save_index& job) {
         saver_job_end end;
         end.gave_up = !meter.run(job.reader, options->turns.saver, [&] {
-          if (auto saved = write_index(*options, job, {&meter}); !saved) end.failure = saved.error();
+          if (auto saved = write_index(*options, job, meter); !saved) end.failure = saved.error();
         });
         return end;
       },

@@ -5,11 +5,12 @@
 
 #include "actors/search/indexer_actor.hpp"
 #include "actors/search/turn_meter.hpp"
-#include "search/engine/catalog.hpp"
+#include "search/engine/catalog_loader.hpp"
 
 namespace troupe {
 
-/// The text index is written in turns, between which it changes. The vector graph takes one long turn.
+/// The text index is written in turns, between which it changes. The vector graph of each collection takes
+/// one long turn.
 struct save_index {
   std::uint64_t reader = 0; ///< for turn_request
   std::shared_ptr<const search::catalog> index;
@@ -27,7 +28,7 @@ struct load_text_index {
 struct saver_job_end {
   bool gave_up = false;
   std::optional<error> failure = {};
-  std::shared_ptr<search::catalog> loaded = {};
+  std::shared_ptr<search::catalog_loader> loaded = {};
 };
 
 using index_saver_actor = caf::typed_actor<

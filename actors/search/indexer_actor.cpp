@@ -19,7 +19,11 @@ public:
                 embed_worker_actor worker, caf::strong_actor_ptr raft)
       : context(self, std::move(options)), saved(context),
         follower(context, saved, std::move(storage), [this] { on_advance(); }),
-        dispatcher(context, follower, std::move(worker)), raft_(std::move(raft)) {}
+        dispatcher(context, follower, std::move(worker)), raft_(std::move(raft)) {
+    context.on_congestion = [this](key_ranges keys) {
+      context.self()->send(caf::actor_cast<raft_actor>(raft_), index_congestion{std::move(keys)});
+    };
+  }
 
   void on_tick(const tick& t) {
     context.note_time(t.steady_ms);
@@ -82,10 +86,11 @@ indexer_actor::behavior_type indexer_behavior(indexer_pointer self, indexer_opti
   p->follower.start();
   return {
       [=](search_batch& batch) { p->dispatcher.accept(batch); },
-      [=](merge_index) { p->context.on_later_change(); },
+      [=](merge_index) { p->context.take_steps(); },
       [=](turn_request& asked) {
         p->context.gate().next_turn(
-            asked.reader, [answer = std::move(asked.answer)](bool goes_on) { answer->set_value(goes_on); });
+            asked.reader, [answer = std::move(asked.answer)](bool goes_on) { answer->set_value(goes_on); },
+            std::move(asked.parts));
       },
       [=](const tick& t) { p->on_tick(t); },
   };

@@ -1,15 +1,15 @@
 #pragma once
 
-// The indexer: a search engine that follows this node's key space. It pulls the changes after the log index
-// that it has reached, in bounded portions, and rebuilds the index from a read view when storage no longer
-// keeps these changes. So it never slows a write, and its state always corresponds to one log index.
-// Searches run in workers that it starts, and a saver writes the index to disk.
+// The indexer: a search engine that follows this node's key space. It fetches the changes after the log index
+// that it has reached, and indexes them in bounded steps, each collection at its own pace. Searches run in
+// workers that it starts, and a saver writes the index to disk.
 
 #include "actors/messages/embedder_messages.hpp"
 #include "actors/messages/indexer_messages.hpp"
 #include "actors/messages/storage_messages.hpp"
 #include "actors/messages/supervisor_messages.hpp"
 #include "actors/node_memory.hpp"
+#include "actors/search/index_backlog.hpp"
 #include "base/file.hpp"
 #include "search/engine/catalog.hpp"
 
@@ -40,7 +40,10 @@ struct indexer_options {
   std::vector<model_worker> named_models = {}; ///< likewise, for collections
   std::string model_advice = {};               ///< It ends the refusal of a search that lacks a model.
   std::uint64_t seed = 1;                      ///< of the graph; also the incarnation in cursors
-  std::size_t pull_bytes = 256 * 1024;         ///< of changes in one portion
+  std::size_t pull_changes = 8'192;            ///< that one request fetches
+  std::size_t scan_bytes = 256 * 1024;         ///< of the values in one portion of a scan
+  std::size_t step_bytes = 64 * 1024;          ///< of the changes that one step indexes
+  backlog_limits backlog = {};
   file_system* files = nullptr;                ///< null: no index is saved
   std::string vector_file;                     ///< path of the saved vector graph
   std::uint64_t save_after_changes = 1'000;    ///< changed vectors before it is saved again

@@ -2,6 +2,7 @@
 
 // What the parts of the indexer share: the actor, its time, and the index behind its gate.
 
+#include "actors/search/index_backlog.hpp"
 #include "actors/search/index_gate.hpp"
 #include "actors/search/indexer_actor.hpp"
 #include "actors/search/pending_searches.hpp"
@@ -35,29 +36,38 @@ public:
   std::shared_ptr<const search::catalog> shared_index() const { return index_; }
   /// Readers keep the former index until they end.
   void replace_index(std::shared_ptr<search::catalog> index) { index_ = std::move(index); }
-  /// The only way to change the index: the action is called when nobody reads, which may be at once.
-  void change(change_action action);
-  /// The same after the messages that have arrived, for work in steps.
-  void change_later(change_action action);
+  /// The only way to change the index: the action is called when nobody reads these parts, which may be at
+  /// once.
+  void change(change_action action, index_gate::changed_parts parts = search::part_set::all);
+  /// Calls the function after the messages that have arrived, for work in steps.
+  void later(std::function<void()> step);
   /// For merge_index.
-  void on_later_change();
-  /// Does the background work of the index, in steps.
+  void take_steps();
+  /// Does the background work of the index, in steps, and lets complete engines take over.
   void want_merge();
   /// With the caches of the workers.
   search::engine::sizes size() const;
 
-  /// All zero while the index is being built, since nothing is complete until then.
+  /// Of all keys. All zero while the index is being built, since nothing is complete until then.
   index_progress progress;
-  std::uint64_t cache_bytes = 0; ///< of all workers
+  index_backlog backlog;
+  std::uint64_t cache_bytes = 0;            ///< of all workers
+  const search::catalog* loading = nullptr; ///< It is about to replace index().
+  std::function<void()> on_settled = [] {}; ///< is called after catalog::settle()
+  std::function<void(key_ranges)> on_congestion = [](const key_ranges&) {}; ///< as in index_congestion
 
 private:
+  void want_step();
+
   indexer_pointer self_;
   std::shared_ptr<const indexer_options> options_;
   index_gate gate_;
   std::int64_t now_ms_ = 0;
   std::shared_ptr<search::catalog> index_;
-  std::deque<change_action> later_;
-  bool merging_ = false;
+  std::deque<std::function<void()>> later_;
+  std::deque<std::string> to_merge_; ///< These parts take turns, and one of them takes turns with `later_`.
+  bool is_step_sent_ = false;
+  bool is_settling_ = false;
 };
 
 } // namespace troupe

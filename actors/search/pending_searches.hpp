@@ -3,27 +3,14 @@
 // Searches that wait until the index has reached the revision they require.
 
 #include "actors/messages/indexer_messages.hpp"
-#include "storage/state/change.hpp"
+#include "actors/search/index_progress.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
 namespace troupe {
-
-/// The log index and revisions that a node's index has reached.
-struct index_progress {
-  bool ready = false; ///< false: the index is still being built, and no search is answered
-  index_t applied;
-  revision_t indexed;
-  revision_t vectors;
-  storage::vector_revisions by_model = {};
-  revision_t other_vectors = {}; ///< of the models that `by_model` lacks
-
-  /// Only the models of the searched keys count, so that one model's outage holds up no other.
-  revision_t vectors_for(const search_request& request, const collection_table& collections,
-                         const key_ranges& readable) const;
-};
 
 /// Bounded by count; searches leave at their deadline at the latest. Used by one actor.
 class pending_searches {
@@ -36,9 +23,13 @@ public:
   /// Adds a search that needs everything applied up to `index`. Precondition: not full().
   void add(index_t index, routed_search s) { waiting_.push_back({index, std::move(s), std::nullopt}); }
 
-  /// Removes and returns the searches that the index can answer now, in the order of arrival.
+  /// Returns how far the index is for the keys of one search.
+  using progress_function = std::function<index_progress(const routed_search&)>;
+  /// Removes and returns the searches that the index can answer now, in the order of arrival. No key is
+  /// further than `now`; without `own_progress`, all are as far.
   std::vector<routed_search> ready(const index_progress& now, const collection_table& collections,
-                                   const storage::access_table& access);
+                                   const storage::access_table& access,
+                                   const progress_function& own_progress = {});
   /// Removes and returns the searches whose deadline has passed. After half of their time, those that may
   /// fall back to words stop waiting for vectors.
   std::vector<routed_search> overdue(std::int64_t now_ms);

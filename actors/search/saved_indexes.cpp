@@ -1,6 +1,7 @@
 #include "actors/search/saved_indexes.hpp"
 
 #include "search/documents/block_file.hpp"
+#include "search/engine/catalog_files.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -36,7 +37,7 @@ void saved_indexes::remove_file(const std::string& path) const {
 
 void saved_indexes::remove(index_kind of) {
   remove_file(options_.file_of(of));
-  if (of == index_kind::vectors) remove_file(search::catalog::collections_path(options_.vector_file));
+  if (of == index_kind::vectors) remove_file(search::collection_vectors_path(options_.vector_file));
   file(of).collections.reset();
 }
 
@@ -72,13 +73,13 @@ bool saved_indexes::fits_into_memory(index_kind of) const {
   };
   const auto& path = options_.file_of(of);
   const auto bytes =
-      size_of(path) + (of == index_kind::vectors ? size_of(search::catalog::collections_path(path)) : 0);
+      size_of(path) + (of == index_kind::vectors ? size_of(search::collection_vectors_path(path)) : 0);
   return bytes == 0 || options_.memory->fits(bytes);
 }
 
 void saved_indexes::load_text(collection_table collections, std::function<bool()> is_wanted,
                               std::function<void(saver_job_end&)> then) {
-  const auto reader = context_.gate().add_saver(std::move(is_wanted));
+  const auto reader = context_.gate().add_saver(std::move(is_wanted), {}); // It has an index of its own.
   context_.self()
       ->request(saver_, caf::infinite, load_text_index{reader, std::move(collections)})
       .then([this, reader, then = std::move(then)](saver_job_end& end) {
@@ -89,20 +90,20 @@ void saved_indexes::load_text(collection_table collections, std::function<bool()
 
 std::optional<revision_t> saved_indexes::load_vectors(search::catalog& into) {
   if (!is_kept(index_kind::vectors) || !fits_into_memory(index_kind::vectors)) return std::nullopt;
-  const auto loaded = into.load_vectors(*options_.files, options_.vector_file);
+  const auto loaded = search::load_vectors(into, *options_.files, options_.vector_file);
   if (!loaded && loaded.error().code == errc::not_found) return std::nullopt;
   graph_.collections = into.table().version();
   if (loaded)
-    spdlog::info("indexer: the vector graph of revision {} was loaded", into.loaded_revision().value);
+    spdlog::info("indexer: the vector graph of revision {} was loaded", loaded_revision(into).value);
   else
     spdlog::warn("indexer: rebuilding the vector graph: {}", loaded.error().detail);
-  return into.loaded_revision(); // the graphs of some collections may be there in spite of an error
+  return loaded_revision(into); // the graphs of some collections may be there in spite of an error
 }
 
 bool saved_indexes::can_save(index_kind of) const {
   if (!is_kept(of) || !context_.progress.ready) return false;
   const auto& index = context_.index();
-  return of == index_kind::text ? index.has_text() && index.settled() : index.has_vectors();
+  return index.settled() && (of == index_kind::text ? index.has_text() : index.has_vectors());
 }
 
 std::uint64_t saved_indexes::unsaved_text_bytes() const {
@@ -111,7 +112,7 @@ std::uint64_t saved_indexes::unsaved_text_bytes() const {
   const bool may_have_excluded =
       text_.collections && *text_.collections < table.version() &&
       std::ranges::any_of(table.rows(), [](auto& row) { return !row->settings.index; });
-  return may_have_excluded ? UINT64_MAX : context_.index().unsaved(index_kind::text);
+  return may_have_excluded ? UINT64_MAX : search::unsaved(context_.index(), index_kind::text);
 }
 
 /// A full disk makes the log release its reserve, which is not for derived data.
@@ -138,11 +139,12 @@ void saved_indexes::tend(bool searches_wait) {
     return save(index_kind::text, text_file_bytes(size));
   // The schedule counts bytes of text, so a vector counts as those that take as long to index.
   const auto weight = save_schedule::unsaved_bytes_least / options_.save_after_changes + 1;
-  const auto unsaved = graph_.collections ? index.unsaved(index_kind::vectors) : size.vectors;
-  // Changes wait for the whole save of the graph, so it begins when nothing else waits for them.
+  const auto unsaved = graph_.collections ? search::unsaved(index, index_kind::vectors) : size.vectors;
+  // The changes of a collection wait for the whole save of its graph, so it begins when nothing else waits
+  // for them.
   if (can_save(index_kind::vectors) &&
       graph_.schedule.is_due(context_.now_ms(), unsaved * weight, size.vectors * weight) && !searches_wait &&
-      index.unlinked() == 0)
+      size.vectors_waiting == 0)
     save(index_kind::vectors, size.vector_bytes);
 }
 
@@ -155,13 +157,15 @@ void saved_indexes::save(index_kind of, std::uint64_t bytes) {
 
 void saved_indexes::begin_save(search::catalog& index, std::uint64_t bytes) {
   const auto of = saving_->of;
-  if (of == index_kind::vectors) index.drop_unadopted();
-  index.begin_save(of);
+  if (of == index_kind::vectors) drop_unadopted(index);
+  search::begin_save(index, of);
   const auto collections = index.table().version();
   // The job keeps the index alive, so no other one gets its address.
-  const auto reader = context_.gate().add_saver([this, saved = &index, collections] {
-    return !saving_->is_cancelled && &context_.index() == saved && saved->table().version() == collections;
-  });
+  const auto reader =
+      context_.gate().add_saver([this, saved = &index, collections, models = index.model_changes()] {
+        return !saving_->is_cancelled && &context_.index() == saved &&
+               saved->table().version() == collections && saved->model_changes() == models;
+      });
   const auto applied = context_.progress.applied;
   context_.self()
       ->request(saver_, caf::infinite, save_index{reader, context_.shared_index(), of, applied, bytes})
@@ -177,7 +181,7 @@ void saved_indexes::begin_save(search::catalog& index, std::uint64_t bytes) {
         // Not fatal: an index can be rebuilt from the key space.
         if (end.failure) spdlog::warn("indexer: the {} was not saved: {}", name_of(of), end.failure->detail);
         context_.change([this, saved](search::catalog& now) {
-          now.end_save(saved);
+          search::end_save(now, saved);
           end_save();
         });
         context_.gate().end(reader);
@@ -207,7 +211,8 @@ void saved_indexes::save_graph_at_stop(std::function<void()> then, std::int64_t 
   constexpr std::int64_t stop_ms = 15'000, bytes_per_ms = 50'000;
   const auto size = context_.index().size();
   const auto bytes = size.vector_bytes + size.waiting_bytes;
-  const auto unsaved = graph_.collections ? context_.index().unsaved(index_kind::vectors) : size.vectors;
+  const auto unsaved =
+      graph_.collections ? search::unsaved(context_.index(), index_kind::vectors) : size.vectors;
   if (!can_save(index_kind::vectors) || unsaved <= size.vectors / save_schedule::unsaved_share_at_stop ||
       std::cmp_greater(bytes, (began_ms + stop_ms - context_.time()) * bytes_per_ms))
     return then();

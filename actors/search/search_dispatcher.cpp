@@ -3,6 +3,10 @@
 #include "base/deliberate_bug.hpp"
 #include "command/check_search.hpp"
 #include "command/several_searches.hpp"
+#include "search/engine/catalog_listing.hpp"
+#include "search/engine/catalog_search.hpp"
+#include "search/engine/catalog_selection.hpp"
+#include "search/engine/catalog_vectors.hpp"
 #include "search/model/similarity_floor.hpp"
 #include "storage/state/permissions.hpp"
 
@@ -27,8 +31,8 @@ bool embed_alike(const search_request& a, const search_request& b) {
 /// refuses a collection that the caller cannot see, without telling its prefix.
 std::optional<refusal> authorize_change(const storage::access_table& access, const search::catalog& index,
                                         const routed_search& s) {
-  if (!index.keys_of(s.request, &access.rights_of(s.caller)->read)) return std::nullopt;
-  const auto keys = index.keys_of(s.request, nullptr).value();
+  if (!keys_of(index, s.request, &access.rights_of(s.caller)->read)) return std::nullopt;
+  const auto keys = keys_of(index, s.request, nullptr).value();
   transaction whole;
   for (const auto& [start, end] : keys.ranges())
     whole.success.emplace_back(delete_range_operation{start, end});
@@ -52,7 +56,7 @@ void search_dispatcher::send(const routed_search& s, decltype(answer::body) body
 
 void search_dispatcher::fail(const routed_search& s, search_result why) const {
   if (s.listing) return send(s, refusal{refusal_kind::timed_out, 0, std::move(why.detail)});
-  send(s, with_progress(std::move(why), context_.progress));
+  send(s, with_progress(std::move(why), freshness_.progress_for(s)));
 }
 
 void search_dispatcher::refuse_overload(const routed_search& s, std::string why,
@@ -113,9 +117,15 @@ void search_dispatcher::accept(search_batch& batch) {
 }
 
 void search_dispatcher::run_ready() {
-  // Stale searches wait for a refresh only if that is quick.
-  if (follower_.is_refreshing() && !context_.gate().is_held()) return;
-  for (auto& s : pending_.ready(context_.progress, context_.index().table(), follower_.access()))
+  if (!searches_wait() || follower_.is_refreshing() || !context_.progress.ready) return;
+  pending_searches::progress_function own_progress;
+  if (!context_.backlog.empty())
+    own_progress = [this](const routed_search& s) {
+      // A node that compares its index with a snapshot is not ready, just as one that builds it.
+      return s.is_probe && follower_.follows_snapshot() ? context_.progress : freshness_.progress_for(s);
+    };
+  for (auto& s :
+       pending_.ready(context_.backlog.fetched(), context_.index().table(), follower_.access(), own_progress))
     run(std::move(s));
 }
 
@@ -124,6 +134,7 @@ void search_dispatcher::on_tick() {
     fail(s, not_yet(context_.progress));
   run_ready();
   context_.gate().expire();
+  follower_.resume();
   want_tick();
   kept_.expire(context_.now_ms());
 }
@@ -147,8 +158,11 @@ void search_dispatcher::run(routed_search s) {
   if (s.due.passed(context_.time())) return fail(s, not_yet(context_.progress));
   if (s.listing) return list_collections(s);
   if (lacks_memory(s)) return;
-  if (waits_for_rebuild(s)) return pending_.add(context_.progress.applied, std::move(s));
+  if (s.is_probe) return answer_probe(s);
+  auto reached = freshness_.progress_for(s);
+  if (waits_for_rebuild(s)) return pending_.add(reached.applied, std::move(s));
   const auto running = std::make_shared<running_search>(running_search{std::move(s)});
+  running->waited_for = std::move(reached);
   const auto& asked = running->asked;
   for (std::size_t i = 0; i < search_count(asked.request); ++i)
     if (auto lacking = choose_model(*running, i)) {
@@ -158,14 +172,19 @@ void search_dispatcher::run(routed_search s) {
   embed_and_run(running);
 }
 
+/// A probe reads no part, so that it neither waits for a collection nor holds one up.
+void search_dispatcher::answer_probe(const routed_search& s) const {
+  send(s, with_progress({}, context_.backlog.fetched()));
+}
+
 bool search_dispatcher::waits_for_rebuild(const routed_search& s) const {
   const auto& index = context_.index();
   if (index.settled()) return false;
   const bool is_stale = s.request.freshness == consistency::stale && !s.request.min_revision;
   const auto* rights = follower_.access().rights_of(s.caller);
   for (std::size_t i = 0; rights && i < search_count(s.request); ++i)
-    if (const auto& one = search_at(s.request, i); index.changes_model_for(one, rights->read) ||
-                                                   (!is_stale && index.lacks_values_for(one, rights->read)))
+    if (const auto& one = search_at(s.request, i); changes_model_for(index, one, rights->read) ||
+                                                   (!is_stale && lacks_values_for(index, one, rights->read)))
       return true;
   return false;
 }
@@ -173,7 +192,8 @@ bool search_dispatcher::waits_for_rebuild(const routed_search& s) const {
 void search_dispatcher::list_collections(const routed_search& s) const {
   if (auto why = authorize(follower_.access(), s.caller, *s.listing)) return send(s, *std::move(why));
   const auto& rights = *follower_.access().rights_of(s.caller);
-  auto listing = context_.index().list(*s.listing, rights.read, rights.has(permission::collections));
+  auto listing = search::list_collections(context_.index(), *s.listing, rights.read,
+                                          rights.has(permission::collections));
   for (auto& one : listing.collections)
     if (const auto& model = one.settings.model;
         model && model->nodes_make_vectors() && !worker_for(embedders_, *model))
@@ -184,12 +204,12 @@ void search_dispatcher::list_collections(const routed_search& s) const {
 search::model_choice search_dispatcher::model_for(const routed_search& s, std::size_t number) const {
   const key_ranges none;
   const auto* rights = follower_.access().rights_of(s.caller);
-  return context_.index().model_for(search_at(s.request, number), rights ? &rights->read : &none);
+  return search::model_for(context_.index(), search_at(s.request, number), rights ? &rights->read : &none);
 }
 
 bool search_dispatcher::meets_no_vector(const routed_search& s, std::size_t number) const {
   const auto* rights = follower_.access().rights_of(s.caller);
-  return rights && context_.index().meets_no_vector(search_at(s.request, number), &rights->read);
+  return rights && search::meets_no_vector(context_.index(), search_at(s.request, number), &rights->read);
 }
 
 std::optional<search_result> search_dispatcher::choose_model(running_search& s, std::size_t number) const {
@@ -310,13 +330,20 @@ void search_dispatcher::use_embedding(const search_ptr& s, std::size_t number, e
 
 void search_dispatcher::queue(const search_ptr& s, std::optional<std::size_t> mistyped_of) {
   if (context_.gate().full()) return refuse_overload(s->asked, "too many slow searches are queued", 200);
-  const auto begin_job = [this, s, mistyped_of](index_gate::reader reader, bool is_slow) {
-    return begin(s, {reader, is_slow, context_.shared_index(), context_.progress, s, {}, {}, mistyped_of});
+  const auto meeting = std::make_shared<index_backlog::meeting>();
+  const auto begin_job = [this, s, mistyped_of, meeting](index_gate::reader reader, bool is_slow) {
+    // Keys that were lost meanwhile seem to have gone back.
+    auto reached = freshness_.progress_for(s->asked);
+    if (reached.ready && reached.applied < s->waited_for.applied) reached = s->waited_for;
+    if (std::exchange(*meeting, nullptr)) follower_.resume();
+    return begin(s, {reader, is_slow, context_.shared_index(), std::move(reached), s, {}, {}, mistyped_of});
   };
   // The search lives as long as the first function does.
   auto* asked = &s->asked;
-  context_.gate().add_search({begin_job, [this, asked] { return !asked->due.passed(context_.time()); },
-                              [this, asked] { is_overdue(*asked); }});
+  context_.gate().add_search(
+      {begin_job, [this, asked] { return !asked->due.passed(context_.time()); },
+       [this, asked] { is_overdue(*asked); },
+       [this, asked, kept = meeting.get()] { return freshness_.parts_if_whole(*asked, *kept); }});
   want_tick();
 }
 
@@ -334,7 +361,7 @@ bool search_dispatcher::may_search(running_search& s) {
   if (!context_.progress.ready || pending_.full())
     fail(asked, not_yet(context_.progress));
   else
-    pending_.add(context_.progress.applied, std::move(asked));
+    pending_.add(s.waited_for.applied, std::move(asked));
   return false;
 }
 

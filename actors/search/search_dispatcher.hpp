@@ -4,7 +4,9 @@
 // waits at the gate, and goes to a worker. Permissions and the model are checked again after each wait.
 
 #include "actors/search/index_follower.hpp"
+#include "actors/search/search_freshness.hpp"
 #include "actors/search/search_workers.hpp"
+#include "search/engine/model_choice.hpp"
 
 namespace troupe {
 
@@ -36,6 +38,7 @@ private:
   void want_tick();
 
   void run(routed_search s);
+  void answer_probe(const routed_search& s) const;
   /// Whether it has to wait for a collection that was not indexed before, or had another model.
   bool waits_for_rebuild(const routed_search& s) const;
   void list_collections(const routed_search& s) const;
@@ -64,6 +67,7 @@ private:
   indexer_context& context_;
   const indexer_options& options_;
   index_follower& follower_;
+  search_freshness freshness_{context_, follower_.access()};
   std::vector<model_worker> embedders_;
   search_workers workers_;
   pending_searches pending_;

@@ -4,6 +4,8 @@
 #include "command/limits.hpp"
 #include "command/several_searches.hpp"
 #include "search/documents/selection.hpp"
+#include "search/engine/catalog_search.hpp"
+#include "search/engine/catalog_vectors.hpp"
 #include "search/engine/workspace.hpp"
 
 namespace troupe {
@@ -45,7 +47,7 @@ std::size_t cost(const search_result& r) {
 }
 
 search_result find_in_index(const search_job& job, search::workspace& space, const search_request& request) {
-  auto out = job.index->search(request, &job.readable, &space);
+  auto out = search_in(*job.index, request, &job.readable, &space);
   out.indexed_revision = job.progress.indexed;
   out.vector_revision = job.progress.vectors_for(request, job.index->table(), job.readable);
   return out;
@@ -59,15 +61,15 @@ std::vector<search_hit> shown(const search_job& job, search::workspace& space, s
   request.keys.reset();
   const bool adds_highlights = request.paged && request.highlights;
   if (adds_highlights && request.like)
-    if (auto vector = job.index->vector_like(*request.like, &job.readable))
+    if (auto vector = vector_like(*job.index, *request.like, &job.readable))
       request.vector = *std::move(vector);
   std::vector<search_hit> page;
   std::size_t bytes = 0;
   std::size_t highlight_bytes = search::highlight_bytes_max;
   for (auto hit : kept) {
     each_in_group(hit, [&](search_hit& one) {
-      if (adds_highlights) job.index->add_highlights(request, one, highlight_bytes, &job.readable, &space);
-      job.index->add_passage_texts(one, space.pacing());
+      if (adds_highlights) add_highlights(*job.index, request, one, highlight_bytes, &job.readable, &space);
+      add_passage_texts(*job.index, one, space.pacing());
       one.vectors = one.vectors.loaded();
       one.value = request.values ? one.value.loaded() : blob{};
       search::select_members(one, request.select);

@@ -21,6 +21,7 @@ struct running_search {
   std::map<std::size_t, embedding_model> embedded_by = {};
   std::map<std::size_t, std::string> fallbacks = {}; ///< why it goes by words alone
   std::set<std::size_t> placeholders = {};           ///< its vector is arbitrary, and must meet no other
+  index_progress waited_for = {}; ///< how far the index was for its keys when it left pending_searches
 };
 
 struct search_job {

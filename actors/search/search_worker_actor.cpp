@@ -2,6 +2,7 @@
 
 #include "actors/unreadable_value.hpp"
 #include "command/several_searches.hpp"
+#include "search/engine/catalog_search.hpp"
 
 namespace troupe {
 
@@ -14,7 +15,7 @@ search_job_end run_job(search_worker_pointer self, const indexer_options& option
   search_job_end end;
   if (job.mistyped_of) {
     end.mistyped =
-        job.index->mistyped_words(search_at(asked.request, *job.mistyped_of), &job.readable, &s.space);
+        mistyped_words(*job.index, search_at(asked.request, *job.mistyped_of), &job.readable, &s.space);
     return end;
   }
   auto found = run_searches(

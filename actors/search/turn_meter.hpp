@@ -29,12 +29,15 @@ public:
       return false;
     }
   }
+  /// Ends the turn, and waits for one in which only these parts are read. Call it within work().
+  void go_on_with(const search::part_set& parts) { wait_for_turn(parts); }
   /// A clock that stands still between turns.
   clock::time_point now() const { return clock::now() - paused_; }
 
 private:
   struct refused {};
-  void used_up() override;
+  void used_up() override { wait_for_turn(std::nullopt); }
+  void wait_for_turn(std::optional<search::part_set> parts);
 
   indexer_actor indexer_;
   std::int64_t turn_;

@@ -19,14 +19,25 @@ void event_reader::ask(events_promise promise, const events_request& what, stora
   if (!what.wait || what.after < machine.revision()) answer(place, machine);
 }
 
+bool event_reader::is_prepared(open_request& r, storage::state_machine& machine) {
+  r.prepares = r.what.after < machine.revision() && !machine.prepare_events(r.what.after, work_, kind_);
+  if (r.prepares || !r.what.wait) past_used_until_ = deadline{now_ms_, keep_ms};
+  if (!r.prepares && !r.what.wait) begin_to_keep(machine);
+  return !r.prepares;
+}
+
 /// Answers the request, unless its changes have to be found first, or it waits on for its keys.
 void event_reader::answer(std::optional<open_request>& from, storage::state_machine& machine) {
+  if (!is_prepared(*from, machine)) return;
+  const auto& what = from->what;
+  from->prepares = machine.has_more_changes_than(work_, what.after);
+  if (!from->prepares) found(what, machine.events_after(what.after, what.bytes_max, what.keys.get(), kind_));
+}
+
+void event_reader::found(const events_request& what, storage::event_batch batch) {
+  auto& from = what.wait ? live_ : past_;
   auto& r = *from;
-  r.prepares = r.what.after < machine.revision() && !machine.prepare_events(r.what.after, work_);
-  if (r.prepares || !r.what.wait) past_used_until_ = deadline{now_ms_, keep_ms};
-  if (r.prepares) return;
-  if (!r.what.wait) begin_to_keep(machine);
-  auto batch = machine.events_after(r.what.after, r.what.bytes_max, r.what.keys.get());
+  r.prepares = false;
   if (r.what.wait && r.what.keys && batch.events.empty() && batch.upto == batch.newest) {
     r.what.after = batch.upto;
     r.has_skipped = true;
@@ -44,12 +55,11 @@ void event_reader::report_skipped(storage::state_machine& machine) {
   live_.reset();
 }
 
-void event_reader::prepare(storage::state_machine& machine) {
+std::optional<events_request> event_reader::prepare(storage::state_machine& machine) {
+  if (!prepares()) return std::nullopt;
   // The older changes first. The walk for them finds the others too.
-  if (past_ && past_->prepares)
-    answer(past_, machine);
-  else if (live_ && live_->prepares)
-    answer(live_, machine);
+  auto& r = past_ && past_->prepares ? *past_ : *live_;
+  return is_prepared(r, machine) ? std::optional{r.what} : std::nullopt;
 }
 
 void event_reader::ask(position_promise promise, const position_request& what,
@@ -74,7 +84,7 @@ void event_reader::begin_to_keep(storage::state_machine& machine) {
 void event_reader::keep(std::optional<revision_t> after, storage::state_machine& machine) {
   kept_after_ = after ? std::optional{std::max(*after, given_up_)} : std::nullopt;
   kept_until_ = deadline{now_ms_, keep_ms};
-  machine.keep_for_watchers(kept_after_);
+  machine.keep_for_watchers(kept_after_, kind_);
 }
 
 void event_reader::applied(storage::state_machine& machine) {
@@ -94,7 +104,7 @@ void event_reader::time_passed(std::int64_t now_ms, storage::state_machine& mach
     given_up_ = std::exchange(sampled_, machine.compacted());
   }
   if (past_used_until_ && past_used_until_->passed(now_ms)) {
-    machine.release_events();
+    machine.release_events(kind_);
     past_used_until_.reset();
   }
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// The storage actor's part of watching: requests of the watch hub for what happened after a revision.
+// The storage actor's part of watching: requests of one watch hub for what happened after a revision.
 
 #include "actors/messages/storage_messages.hpp"
 #include "base/deadline.hpp"
@@ -20,7 +20,9 @@ public:
   using position_promise = caf::typed_response_promise<position>;
 
   /// `work`: key versions that the actor reads from the history before it handles the next message.
-  explicit event_reader(std::size_t work = 5'000) : work_(work) {}
+  event_reader(storage::watch_kind kind, std::size_t work) : kind_(kind), work_(work) {}
+
+  storage::watch_kind kind() const { return kind_; }
 
   void ask(events_promise promise, const events_request& what, storage::state_machine& machine);
   void ask(position_promise promise, const position_request& what, storage::state_machine& machine);
@@ -32,10 +34,13 @@ public:
   void applied(storage::state_machine& machine);
   void time_passed(std::int64_t now_ms, storage::state_machine& machine);
 
-  /// Whether a request needs a walk through the history. Then prepare() has to be called until it is done.
+  /// Whether a request needs a walk through the history, or may meet many changes. Then prepare() has to be
+  /// called until it is done.
   bool prepares() const { return (past_ && past_->prepares) || (live_ && live_->prepares); }
-  /// Takes about a millisecond with the usual `work`.
-  void prepare(storage::state_machine& machine);
+  /// Takes about a millisecond with the usual `work`. If it returns a request, find its events, which may
+  /// take long, and call found() next.
+  std::optional<events_request> prepare(storage::state_machine& machine);
+  void found(const events_request& what, storage::event_batch batch);
 
 private:
   struct open_request {
@@ -45,11 +50,13 @@ private:
     bool has_skipped = false; ///< what.after has moved past revisions of other keys
   };
 
+  bool is_prepared(open_request& r, storage::state_machine& machine);
   void answer(std::optional<open_request>& from, storage::state_machine& machine);
   void answer(position_promise& promise, storage::state_machine& machine);
   void report_skipped(storage::state_machine& machine);
   void begin_to_keep(storage::state_machine& machine);
 
+  storage::watch_kind kind_;
   std::size_t work_;
   /// Waits for the next revision. If a snapshot brings it, its changes have to be found.
   std::optional<open_request> live_;

@@ -4,18 +4,6 @@
 
 namespace troupe {
 
-namespace {
-
-/// All its keys, not those of one page: where the refusals begin would tell the name of a key.
-bool may_read_lease(const storage::state_machine& machine, const storage::access_rights& rights,
-                    lease_id lease) {
-  if (rights.read.all()) return true;
-  const auto all = machine.run(lease_keys_query{lease, {}, limits::lease_keys_max});
-  return std::ranges::all_of(all.items, [&](auto& item) { return rights.read.contains(item.key); });
-}
-
-} // namespace
-
 std::variant<query_result, refusal, renew_leases_request>
 run_lease_query(const storage::state_machine& machine, const routed_query& q, std::int64_t log_time_ms) {
   const auto& rights = *machine.access().rights_of(q.caller);
@@ -25,7 +13,8 @@ run_lease_query(const storage::state_machine& machine, const routed_query& q, st
       keys ? sees_all || machine.may_use(keys->lease, rights) : !std::get<lease_query>(q.request).ids.empty();
   const auto owner = q.leases_of ? q.leases_of : rights.leases_of();
   auto result = machine.run(q.request, log_time_ms, any_owner ? user_id{} : owner);
-  if (keys && any_owner && !may_read_lease(machine, rights, keys->lease))
+  // All its keys count, not those of one page: where the refusals begin would tell the name of a key.
+  if (keys && any_owner && !machine.has_keys_within(keys->lease, rights.read))
     return refusal{refusal_kind::forbidden, 0, "the user may not read all keys of the lease"};
   if (q.is_renewal || !sees_all) {
     const auto foreign =

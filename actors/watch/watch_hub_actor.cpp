@@ -32,7 +32,8 @@ void pull_new(watch_hub_pointer self, revision_t after) {
   s.pulls_new = after;
   s.pulls_keys = s.table->new_keys_wanted();
   const auto pull = ++s.last_pull;
-  self->request(s.storage, caf::infinite, events_request{after, true, s.options.pull_bytes, s.pulls_keys})
+  self->request(s.storage, caf::infinite,
+                events_request{after, true, s.options.pull_bytes, s.pulls_keys, s.options.kind})
       .then([=](const storage::event_batch& batch) {
         auto& state = self->state;
         // After a pause of all watches, or for other keys, another request has taken its place.
@@ -49,7 +50,8 @@ void pull_past(watch_hub_pointer self, revision_t after) {
   auto& s = self->state;
   s.pulls_past = after;
   const auto keys = std::make_shared<const key_ranges>(s.table->past_keys_wanted());
-  self->request(s.storage, caf::infinite, events_request{after, false, s.options.pull_bytes, keys})
+  self->request(s.storage, caf::infinite,
+                events_request{after, false, s.options.pull_bytes, keys, s.options.kind})
       .then([=](const storage::event_batch& batch) {
         self->state.pulls_past.reset();
         follow_access(self->state, batch.access);
@@ -60,7 +62,8 @@ void pull_past(watch_hub_pointer self, revision_t after) {
 }
 
 void keep_events_for_later(watch_hub_pointer self) {
-  self->send(self->state.storage, keep_events{self->state.table->new_events_wanted()});
+  self->send(self->state.storage,
+             keep_events{self->state.table->new_events_wanted(), self->state.options.kind});
 }
 
 /// Without watches the hub gets few ticks, because each wakes its thread.
@@ -95,7 +98,8 @@ void add(watch_hub_state& s, const routed_watch& w) {
 /// A watch that names no revision begins with the one after the newest at this log index.
 void start_when_reached(watch_hub_pointer self, index_t index) {
   self->request(self->state.storage, caf::infinite,
-                position_request{deliberately(bug::watch_from_own_revision) ? index_t{} : index})
+                position_request{deliberately(bug::watch_from_own_revision) ? index_t{} : index,
+                                 self->state.options.kind})
       .then([=](const position& now) {
         while (auto next = self->state.starting.extract(index)) {
           if (auto& from = next.mapped().request.from; !from) from = now.revision + 1;

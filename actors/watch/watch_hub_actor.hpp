@@ -1,8 +1,9 @@
 #pragma once
 
-// The watch hub: pulls from the storage actor what happened to the key space, and answers this node's watches
-// with it. It has a thread of its own, so that no filter delays a write. It names the watched keys, so
-// that writes of others do not wake it. While nobody watches it pulls nothing.
+// A watch hub: pulls from the storage actor what happened to the key space, and answers watches with it. A
+// node has one for plain watches and one for those with filters, each on a thread of its own, so that no
+// filter delays a write or a plain watch. A hub names the watched keys, so that writes of others do not wake
+// it. While nobody watches it pulls nothing.
 
 #include "actors/answer_collector.hpp"
 #include "actors/messages/storage_messages.hpp"
@@ -18,6 +19,7 @@
 namespace troupe {
 
 struct watch_hub_options {
+  storage::watch_kind kind = {};
   watch_limits limits;
   search::text_settings filters;        ///< how filters read texts; as those of the search
   std::size_t pull_bytes = 1024 * 1024; ///< of events in one portion

@@ -75,10 +75,8 @@ void reschedule(watch_group::agenda& agenda, watch_group& group, std::int64_t at
 void watch_table::match(watch_group& group, revision_t revision, const key_event& e) {
   auto matching = key_event::match::none;
   if (group.filter && !e.before_is_gone) {
-    const bool now = e.what == key_event::kind::put && filters_.matches(*group.filter, e.now);
-    const bool before = e.before && filters_.matches(*group.filter, *e.before);
-    if (!now && !before) return;
-    matching = !before ? key_event::match::begins : now ? key_event::match::changes : key_event::match::ends;
+    matching = filters_.match(*group.filter, revision, e, limits_.recent_bytes_max / 2);
+    if (matching == key_event::match::none) return;
   }
   if (group.matched.empty() || group.matched.back().revision != revision)
     group.matched.push_back({revision, {}});
@@ -165,6 +163,7 @@ bool watch_table::add(const routed_watch& w) {
     answer_(watch, {watch_outcome::bad_filter, {}, {}, "invalid filter: " + group.error().detail});
     return true;
   }
+  if (auto& filter = (*group)->filter) filters_.want_from(*filter, watch.from);
   ++size_;
   ++(*group)->watches;
   place(**group, std::move(watch));
@@ -370,6 +369,7 @@ void watch_table::time_passed(std::int64_t now_ms) {
   if (size_ > 0) watched_ms_ = now_ms_;
   if (now_ms_ - watched_ms_ <= limits_.idle_ms) return;
   position_.reset();
+  filters_.forget_events();
   recent_.clear();
   recent_bytes_ = 0;
 }

@@ -4,8 +4,8 @@
 // the callers: it is given events, and says which it needs.
 
 #include "actors/messages/watch_hub_messages.hpp"
+#include "actors/watch/group_filters.hpp"
 #include "actors/watch/watch_groups.hpp"
-#include "search/engine/watch_filters.hpp"
 #include "storage/state/change.hpp"
 
 #include <cstdint>
@@ -58,7 +58,7 @@ struct watch_group {
   };
   static constexpr std::size_t pages_max = 8;
 
-  std::optional<search::watch_filters::filter> filter;
+  std::optional<group_filter> filter;
   std::size_t watches = 0;            ///< that are not answered yet
   std::vector<waiting_watch> waiting; ///< they have seen everything up to the newest event
   std::deque<page> pages;             ///< the newest last
@@ -76,12 +76,14 @@ public:
   using answer_function = std::function<void(const waiting_watch&, watch_result)>;
 
   watch_table(watch_limits limits, search::text_settings filters, answer_function answer)
-      : limits_(limits), filters_(std::move(filters)), answer_(std::move(answer)) {}
+      : limits_(limits), filters_(std::move(filters), ranges_), answer_(std::move(answer)) {}
 
   /// Answers the watch at once or later. False: a limit is reached, and it will not. Precondition: its `from`
   /// is known.
   [[nodiscard]] bool add(const routed_watch& w);
   std::size_t size() const { return size_; }
+  /// How many values it has analysed for filters.
+  std::uint64_t analysed() const { return filters_.analysed(); }
 
   /// The revision after which new events are wanted; none: nobody needs them.
   std::optional<revision_t> new_events_wanted() const { return position_; }
@@ -138,10 +140,10 @@ private:
   void list_watched_keys();
 
   watch_limits limits_;
-  search::watch_filters filters_;
+  watch_ranges ranges_;
+  group_filters filters_;
   answer_function answer_;
   std::map<watch_selection, watch_group> groups_;
-  watch_ranges ranges_;
   watch_group::agenda agenda_; ///< has each group once, so that a tick costs nothing for quiet ones
   std::shared_ptr<const key_ranges>
       watched_keys_;                  ///< of all groups and perhaps of former ones; null: all keys

@@ -1,6 +1,6 @@
 #include "restricted_search.hpp"
 
-#include "search/engine/catalog.hpp"
+#include "search/engine/catalog_search.hpp"
 #include "search/engine/workspace.hpp"
 
 #include <algorithm>
@@ -67,7 +67,7 @@ bool measure_restricted_search(std::span<const float> vectors, std::uint32_t dim
       for (std::size_t n = 0; n < queries; ++n) {
         const auto query = vectors.subspan((values + n) * dimension, dimension);
         request.vector.assign(query.begin(), query.end());
-        if (index->search(request, &who.readable, &space).hits.size() != request.limit) return false;
+        if (search_in(*index, request, &who.readable, &space).hits.size() != request.limit) return false;
       }
       const auto seconds = static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC;
       who.micros.push_back(1e6 * seconds / static_cast<double>(queries));

@@ -46,6 +46,13 @@ std::string stream_error_line(const rpc_status& status) {
   return line + '\n';
 }
 
+/// Returns a response as JSON, or as one line of a stream. Any thread may call it.
+result<std::string> line_of(const std::string& message, const method_row& row) {
+  auto json = json_of_message(message, *row.response);
+  if (!json || !row.method.server_streams) return json;
+  return json_object([&](json_writer& out) { out.add("result", json_raw{*json}); }) + '\n';
+}
+
 } // namespace
 
 http_response json_response(unsigned status, std::string body) {
@@ -85,21 +92,59 @@ void json_call::pause_reading(bool paused) {
 void json_call::send(std::string&& start, shared_bytes rest) {
   if (status_ || output_ == output::over) return;
   if (rest) start += *rest;
-  auto printed = json_of_message(start, *row_.response);
-  if (!printed) return finish({rpc_code::internal, printed.error().detail});
-  auto json = *std::move(printed);
-  if (row_.method.server_streams)
-    json = json_object([&](json_writer& out) { out.add("result", json_raw{json}); }) + '\n';
-  lines_.push_back(front_.budget()->share(std::move(json)));
+  if (converting_ == 0 && start.size() < frontend::large_answer_bytes) return add_line(line_of(start, row_));
+  std::vector<message_piece> whole(1);
+  whole.front().text = std::move(start);
+  send_pieces(std::move(whole));
+}
+
+void json_call::send_pieces(std::vector<message_piece>&& pieces) {
+  if (status_ || output_ == output::over) return;
+  std::size_t bytes = 0;
+  for (const auto& piece : pieces)
+    bytes += piece.text.size() + piece.value.size();
+  if (converting_ == 0 && bytes < frontend::large_answer_bytes)
+    return rpc_call::send_pieces(std::move(pieces));
+  ++converting_;
+  const auto line = std::make_shared<result<std::string>>(std::string{});
+  const auto convert = [line, &row = row_,
+                        all = std::make_shared<std::vector<message_piece>>(std::move(pieces)), bytes] {
+    std::string message;
+    message.reserve(bytes);
+    for (const auto& piece : std::exchange(*all, {}))
+      message.append(piece.text).append(piece.value.view());
+    *line = line_of(message, row);
+  };
+  front_.convert(conversion::rendering, "the answer to POST /v3/" + std::string{row_.json_path}, convert,
+                 [this, line, alive = std::weak_ptr{alive_}, charge = front_.budget()->charge(bytes)] {
+                   if (alive.expired() || output_ == output::over) return;
+                   --converting_;
+                   const bool has_ended = status_.has_value();
+                   add_line(std::move(*line));
+                   if (has_ended && converting_ == 0 && output_ != output::over) send_status();
+                 });
+}
+
+void json_call::add_line(result<std::string> line) {
+  if (!line) {
+    const rpc_status failed{rpc_code::internal, line.error().detail};
+    return status_ ? static_cast<void>(status_ = failed) : finish(failed);
+  }
+  lines_.push_back(front_.budget()->share(*std::move(line)));
   if (row_.method.server_streams) write_next();
 }
 
 void json_call::finish(rpc_status status) {
   if (status_ || output_ == output::over) return;
   status_ = std::move(status);
+  if (converting_ == 0) send_status();
+}
+
+void json_call::send_status() {
   if (output_ != output::not_begun) return write_next();
   const bool ok = status_->code == rpc_code::ok;
-  auto response = ok ? json_response(200, lines_.empty() ? "" : *lines_.front()) : error_response(*status_);
+  auto response = ok ? json_response(200, {}) : error_response(*status_);
+  if (ok && !lines_.empty()) response.body = std::move(lines_.front());
   if (!ok && row_.method.server_streams) response.body = stream_error_line(*status_);
   gateway_.respond(exchange_, std::move(response));
   close();
@@ -108,7 +153,7 @@ void json_call::finish(rpc_status status) {
 void json_call::write_next() {
   if (output_ == output::writing) return;
   if (lines_.empty()) {
-    if (!status_) return;
+    if (!status_ || converting_ != 0) return;
     gateway_.server(exchange_).end_stream(
         exchange_.token, status_->code == rpc_code::ok ? std::string{} : stream_error_line(*status_));
     return close();

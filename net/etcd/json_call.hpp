@@ -29,8 +29,10 @@ public:
     return gateway_.server(exchange_).client_address(exchange_.token);
   }
   void send(std::string&& start, shared_bytes rest) override;
+  /// A large message becomes JSON beside the event loop.
+  void send_pieces(std::vector<message_piece>&& pieces) override;
   void finish(rpc_status status) override;
-  bool congested() const override { return !lines_.empty(); }
+  bool congested() const override { return !lines_.empty() || converting_ != 0; }
   bool given_up() const override;
   void pause_reading(bool paused) override;
 
@@ -41,6 +43,8 @@ private:
   void on_stream_ended(std::uint64_t) override { close(); }
 
   void feed();
+  void add_line(result<std::string> line);
+  void send_status();
   void write_next();
   void watch_client();
   void close();
@@ -55,6 +59,8 @@ private:
   std::size_t fed_ = 0; ///< one more than there are requests: the handler knows that they have ended
   bool paused_ = false;
   std::deque<shared_bytes> lines_;
+  std::size_t converting_ = 0; ///< These messages come after `lines_`.
+  std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(); ///< for the end of their conversion
   std::optional<rpc_status> status_;
   output output_ = output::not_begun;
   timer feed_timer_;

@@ -73,7 +73,7 @@ void etcd_json_mount::on_request(http_request&& request, const http_exchange& ex
   }
   if (request.method != http_method::post)
     return gateway_.respond(exchange, plain_error(405, "Method Not Allowed\n", "Allow: POST\r\n"));
-  call(static_cast<std::size_t>(row - rows.begin()), request, exchange);
+  call(static_cast<std::size_t>(row - rows.begin()), std::move(request), exchange);
 }
 
 credentials etcd_json_mount::sender_of(const http_request& request, const http_exchange& exchange) const {
@@ -83,14 +83,36 @@ credentials etcd_json_mount::sender_of(const http_request& request, const http_e
   return from;
 }
 
-void etcd_json_mount::call(std::size_t method, const http_request& request, const http_exchange& exchange) {
+void etcd_json_mount::call(std::size_t method, http_request&& request, const http_exchange& exchange) {
+  // Room for base64 and the names of fields.
+  if (const auto bytes_max = 2 * service_->message_bytes_max(); request.body.size() > bytes_max)
+    return gateway_.respond(exchange,
+                            etcd::error_response(message_too_large(request.body.size(), bytes_max)));
+  const auto& type = *etcd::all_methods()[method].request;
+  const rpc_metadata metadata{.from = sender_of(request, exchange),
+                              .requires_leader = request.requires_leader,
+                              .as_json = true,
+                              .at_http_port = options_.at_http_port,
+                              .received = exchange.since};
+  if (request.body.size() < frontend::large_body_bytes)
+    return open(method, metadata, etcd::read_json_messages(request.body, type), exchange);
+  auto described = describe(request);
+  const auto messages = std::make_shared<result<std::vector<std::string>>>(std::vector<std::string>{});
+  front_.convert(
+      conversion::parsing, std::move(described),
+      [messages, &type, body = std::move(request.body)] { *messages = etcd::read_json_messages(body, type); },
+      [this, method, metadata, messages, exchange] {
+        auto parsed = metadata;
+        parsed.received = frontend::clock::now();
+        open(method, parsed, std::move(*messages), exchange);
+      });
+}
+
+void etcd_json_mount::open(std::size_t method, const rpc_metadata& metadata,
+                           result<std::vector<std::string>> messages, const http_exchange& exchange) {
   const auto refuse = [&](const rpc_status& why) { gateway_.respond(exchange, etcd::error_response(why)); };
   const auto& row = etcd::all_methods()[method];
   const auto bytes_max = service_->message_bytes_max();
-  // Room for base64 and the names of fields.
-  if (request.body.size() > 2 * bytes_max)
-    return refuse(message_too_large(request.body.size(), 2 * bytes_max));
-  auto messages = etcd::read_json_messages(request.body, *row.request);
   if (!messages) return refuse({rpc_code::invalid_argument, messages.error().detail});
   if (!row.method.client_streams && messages->size() > 1)
     return refuse({rpc_code::invalid_argument, "this method takes one request"});
@@ -99,11 +121,6 @@ void etcd_json_mount::call(std::size_t method, const http_request& request, cons
     if (message.size() > bytes_max) return refuse(message_too_large(message.size(), bytes_max));
 
   const auto id = ++last_call_;
-  const rpc_metadata metadata{.from = sender_of(request, exchange),
-                              .requires_leader = request.requires_leader,
-                              .as_json = true,
-                              .at_http_port = options_.at_http_port,
-                              .received = exchange.since};
   auto& opened = calls_[id] =
       std::make_unique<etcd::json_call>(front_, gateway_, exchange, row, metadata,
                                         [this, id] { front_.post([this, id] { calls_.erase(id); }); });

@@ -31,7 +31,9 @@ public:
 
 private:
   credentials sender_of(const http_request& request, const http_exchange& exchange) const;
-  void call(std::size_t method, const http_request& request, const http_exchange& exchange);
+  void call(std::size_t method, http_request&& request, const http_exchange& exchange);
+  void open(std::size_t method, const rpc_metadata& metadata, result<std::vector<std::string>> messages,
+            const http_exchange& exchange);
 
   frontend& front_;
   http_gateway& gateway_;

@@ -11,6 +11,7 @@
 #include <boost/asio/thread_pool.hpp>
 #include <spdlog/spdlog.h>
 
+#include <array>
 #include <exception>
 #include <mutex>
 #include <thread>
@@ -97,6 +98,25 @@ public:
     });
   }
 
+  void convert(conversion kind, std::function<void()> work, std::function<void()> done) override {
+    auto& thread = converters_.at(static_cast<std::size_t>(kind));
+    if (!thread) thread.emplace(1);
+    asio::post(*thread, [this, run = runs_, work = std::move(work), done = std::move(done)]() mutable {
+      std::exception_ptr failure;
+      try {
+        std::exchange(work, nullptr)();
+      } catch (const std::exception&) {
+        failure = std::current_exception(); // It ends the loop, as it would have there.
+      }
+      post([this, run, failure, done = std::move(done)] {
+        if (run != runs_) return;
+        if (failure) std::rethrow_exception(failure);
+        const auto turn = front_.time_turn();
+        done();
+      });
+    });
+  }
+
 private:
   /// Prepares another start after the actor has ended. False if a port cannot be bound.
   bool reset() {
@@ -132,6 +152,7 @@ private:
   }
 
   void drain_inbox() {
+    const auto turn = front_.time_turn();
     {
       const std::lock_guard lock{inbox_mutex_};
       inbox_.swap(working_);
@@ -164,6 +185,7 @@ private:
   void end(caf::exit_reason reason) {
     if (ended_) return;
     ended_ = true;
+    ++runs_;
     front_.close();
     leave(reason);
     work_.reset();
@@ -189,8 +211,10 @@ private:
   std::size_t last_batch_size_ = 0;
   bool ended_ = false;
   bool actor_ended_ = false;
+  std::uint64_t runs_ = 0; ///< that have ended
   std::thread thread_;
   std::optional<asio::thread_pool> workers_; ///< started when first needed; last, so that they end first
+  std::array<std::optional<asio::thread_pool>, 2> converters_; ///< likewise, for each kind of conversion
 };
 
 event_loop::event_loop(frontend_options options, std::shared_ptr<prometheus::Registry> registry)

@@ -55,6 +55,17 @@ std::string frontend::metrics_text() {
   return prometheus::TextSerializer{}.Serialize(families);
 }
 
+void frontend::convert(conversion kind, std::string request, std::function<void()> work,
+                       std::function<void()> done) {
+  auto& record = options_.turns->of(kind == conversion::parsing ? "http_parser" : "http_renderer");
+  auto timed = [&record, request = std::move(request), work = std::move(work)] {
+    const timed_turn turn{&record};
+    name_turn([&request] { return request; });
+    work();
+  };
+  loop_.convert(kind, std::move(timed), std::move(done));
+}
+
 void frontend::log_slow(const answered_request& request) {
   keep_sweeping();
   warn_if_any(slow_.line(request));

@@ -6,6 +6,7 @@
 
 #include "command/request_limits.hpp"
 #include "config/limit_settings.hpp"
+#include "messages/turn_times.hpp"
 #include "net/frontend/authenticator.hpp"
 #include "net/frontend/protocol.hpp"
 #include "net/frontend/request_table.hpp"
@@ -42,6 +43,7 @@ struct frontend_options {
   /// As in known_cluster.
   std::function<term_t()> term = [] { return term_t{}; };
   std::function<feature_level()> level = [] { return feature_level_newest; };
+  std::shared_ptr<turn_times> turns = std::make_shared<turn_times>();
 };
 
 class frontend {
@@ -105,6 +107,13 @@ public:
   }
   /// Runs the action in a later turn of the loop. Any thread may call it.
   void post(std::function<void()> action) { loop_.post(std::move(action)); }
+  /// Bodies and answers from these sizes on would keep the loop from other clients for milliseconds.
+  static constexpr std::size_t large_body_bytes = 64u << 10;
+  static constexpr std::size_t large_answer_bytes = 256u << 10;
+  /// As loop_services::convert(). `request` describes it for the log of slow requests.
+  void convert(conversion kind, std::string request, std::function<void()> work, std::function<void()> done);
+  /// Counts the time until the result is destroyed as one turn of the loop.
+  [[nodiscard]] timed_turn time_turn() const { return timed_turn{turns_}; }
   /// These two are the arguments of listener::bind(). A protocol counts in the budget's memory what it has
   /// read and not answered, and what it has answered and not written.
   boost::asio::io_context& context() const { return context_; }
@@ -156,6 +165,7 @@ private:
   watch_streams watches_{loop_, *budget_};
   authenticator passwords_{loop_, requests_};
   slow_requests slow_{options_.slow_request};
+  turn_record* turns_ = &options_.turns->of("http_gateway");
   timer sweep_timer_; ///< null while nothing has a deadline
   timer stop_timer_;  ///< null unless it stops
   std::vector<std::unique_ptr<protocol>> protocols_;

@@ -5,6 +5,12 @@
 
 namespace troupe::net {
 
+std::string describe(const http_request& request) {
+  const auto path = std::string_view{request.target}.substr(0, request.target.find('?'));
+  return std::string{to_string(request.method)} + " " + quoted_key(path) + " with " +
+         std::to_string(request.body.size()) + " bytes";
+}
+
 http_gateway::http_gateway(frontend& front, http_gateway_options options)
     : front_(front), options_(std::move(options)), metrics_(front.registry()) {}
 
@@ -123,6 +129,7 @@ void http_gateway::turn_away(const http_exchange& upload, http_response&& respon
 }
 
 void http_gateway::pass_to(http_mount& routes, http_request&& request, const http_exchange& exchange) {
+  const auto turn = front_.time_turn();
   if (!routes.checks_requests())
     if (auto allowed = check_request(request, exchange.family, front_.cluster()); !allowed)
       return respond(exchange, std::move(allowed).response());

@@ -32,6 +32,9 @@ struct http_exchange {
   frontend::clock::time_point since = {};
 };
 
+/// Describes a request for the log of slow requests: its method, its path and the size of its body.
+std::string describe(const http_request& request);
+
 /// Routes on the HTTP port, with forms of their own.
 class http_mount {
 public:

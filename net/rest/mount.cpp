@@ -1,5 +1,6 @@
 #include "net/rest/mount.hpp"
 
+#include "command/answer_size.hpp"
 #include "net/http/problems.hpp"
 #include "net/rest/routes.hpp"
 #include "net/rest/watch.hpp"
@@ -17,6 +18,16 @@ api_options with_metrics(api_options options, frontend& front, const recent_metr
   options.recent_metrics = [&recent](std::int64_t after_ms) { return recent.document(after_ms); };
   options.metrics_text = [&front] { return front.metrics_text(); };
   return options;
+}
+
+/// A single value is mostly sent as it is. The other kinds of answers are small, or need the loop.
+bool takes_long_to_render(const answer_body& body) {
+  const auto* page = std::get_if<query_result>(&body);
+  const auto* write = std::get_if<command_result>(&body);
+  const bool has_many = (page && page->items.size() + page->directories.size() + page->leases.size() > 1) ||
+                        (write && !write->results.empty()) || std::holds_alternative<search_result>(body) ||
+                        std::holds_alternative<watch_result>(body);
+  return has_many && estimate_size(body).total() >= frontend::large_answer_bytes;
 }
 
 } // namespace
@@ -68,14 +79,31 @@ std::optional<std::uint64_t> rest_mount::resumed_event(const http_request& reque
 }
 
 void rest_mount::on_request(http_request&& request, const http_exchange& unrouted) {
-  auto translated = api_.translate(std::move(request), front_.cluster());
+  // An upload is parsed by its job.
+  if (request.body.size() < frontend::large_body_bytes || request.upload_share)
+    return pass_on(api_.translate(std::move(request), front_.cluster()), unrouted, unrouted.since);
+  auto described = describe(request);
+  const auto translated = std::make_shared<std::optional<translation>>();
+  front_.convert(
+      conversion::parsing, std::move(described),
+      [this, translated, request = std::move(request), cluster = front_.cluster()]() mutable {
+        translated->emplace(api_.translate(std::move(request), cluster));
+      },
+      [this, translated, unrouted] {
+        pass_on(std::move(translated->value()), unrouted, frontend::clock::now());
+      });
+}
+
+void rest_mount::pass_on(translation&& translated, const http_exchange& unrouted,
+                         frontend::clock::time_point parsed_at) {
   auto exchange = unrouted;
   exchange.family = translated.family;
   if (!translated.call) return gateway_.respond(exchange, std::move(translated.call).response());
   auto& call = *translated.call;
   if (call.file || call.change) return jobs_.start(std::move(call), exchange);
   if (call.password) return submit_password(std::move(call), exchange);
-  const auto id = call.stream ? submit_stream(std::move(call), exchange) : submit(std::move(call), exchange);
+  const auto id =
+      call.stream ? submit_stream(std::move(call), exchange) : submit(std::move(call), exchange, parsed_at);
   if (exchange.family != route_family::watch) return;
   watches_.push_back({id, exchange});
   if (!abandoned_timer_)
@@ -90,11 +118,32 @@ void rest_mount::on_upload(const http_request& header, std::uint64_t length, con
   jobs_.admit(*std::move(translated.call), length, exchange);
 }
 
-request_id rest_mount::submit(http_call&& call, const http_exchange& exchange) {
-  return front_.submit({0, call.timeout_ms, std::move(call.body), call.from}, {exchange.since},
-                       [this, exchange, renderer = std::move(call.renderer)](answer_body& body) {
+request_id rest_mount::submit(http_call&& call, const http_exchange& exchange,
+                              frontend::clock::time_point parsed_at) {
+  return front_.submit({0, call.timeout_ms, std::move(call.body), call.from}, {parsed_at},
+                       [this, exchange, renderer = std::move(call.renderer)](answer_body& body) mutable {
+                         if (takes_long_to_render(body))
+                           return render_aside(exchange, std::move(renderer), body);
                          gateway_.respond(exchange, renderer.render(body), renderer.key());
                        });
+}
+
+void rest_mount::render_aside(const http_exchange& exchange, answer_renderer&& renderer, answer_body& body) {
+  struct rendering {
+    answer_renderer renderer;
+    answer_body body;
+    http_response response = {};
+  };
+  const auto bytes = estimate_size(body).content;
+  const auto job = std::make_shared<rendering>(rendering{std::move(renderer), std::move(body)});
+  front_.convert(
+      conversion::rendering,
+      "the answer to " + std::string{to_string(exchange.method)} + " " +
+          std::string{to_string(exchange.family)},
+      [job] { job->response = job->renderer.render(std::exchange(job->body, {})); },
+      [this, exchange, job, charge = front_.budget()->charge(bytes)] {
+        gateway_.respond(exchange, std::move(job->response), job->renderer.key());
+      });
 }
 
 void rest_mount::submit_password(http_call&& call, const http_exchange& exchange) {

@@ -35,7 +35,11 @@ private:
   void on_stream_taken(std::uint64_t id) override { front_.resume_watch(id); }
   void on_stream_ended(std::uint64_t id) override { front_.cancel_watch(id); }
 
-  request_id submit(http_call&& call, const http_exchange& exchange);
+  /// The timeout of the request counts from `parsed_at`.
+  void pass_on(translation&& translated, const http_exchange& unrouted,
+               frontend::clock::time_point parsed_at);
+  request_id submit(http_call&& call, const http_exchange& exchange, frontend::clock::time_point parsed_at);
+  void render_aside(const http_exchange& exchange, answer_renderer&& renderer, answer_body& body);
   void submit_password(http_call&& call, const http_exchange& exchange);
   request_id submit_stream(http_call&& call, const http_exchange& exchange);
   void begin_events(const http_exchange& exchange, watch_call&& call, const watch_result& first,

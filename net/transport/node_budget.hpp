@@ -19,6 +19,11 @@ struct node_budget : std::enable_shared_from_this<node_budget> {
   std::size_t connections_max = config::default_limits.connections;
   std::size_t connections = 0; ///< open
 
+  /// Counts so many bytes in the memory until the last copy of the result is gone.
+  std::shared_ptr<const void> charge(std::size_t bytes) {
+    memory.used += bytes;
+    return {this, [self = shared_from_this(), bytes](const void*) { self->memory.used -= bytes; }};
+  }
   /// The bytes are counted in the memory once, until the last pointer to them is gone.
   shared_bytes share(std::string&& bytes) {
     memory.used += bytes.size();

@@ -2,9 +2,11 @@
 
 #include "base/assert.hpp"
 #include "base/fingerprint.hpp"
+#include "command/query.hpp"
 #include "command/ranking_options.hpp"
 #include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_indexes.hpp"
+#include "search/engine/model_choice.hpp"
 #include "search/model/similarity_floor.hpp"
 #include "search/words/query_lexer.hpp"
 
@@ -15,7 +17,7 @@ namespace troupe::search {
 
 namespace {
 
-/// Documents that one merge_some() erases, which takes a few milliseconds.
+/// Documents that one merge_part() erases, which takes a few milliseconds.
 constexpr std::size_t erased_at_once = 1'000;
 /// A new engine takes over when no more of its vectors are compared one by one.
 constexpr std::size_t unlinked_at_takeover = 2'000;
@@ -56,7 +58,17 @@ bool is_enough_for(const collection_settings& own, const engine& built, const en
   return has.use == text_use_of(own, node) && (!has.text || has.infix == infix_names(own));
 }
 
+/// Whether none is left of the documents of the last prefix that another part has taken over.
+bool has_erased_foreign(const catalog_part& in) {
+  return !in.foreign.empty() && !in.index->has_any(key_ranges{{in.foreign.back()}});
+}
+
 } // namespace
+
+const std::string& catalog_part::name() const {
+  static const std::string outside;
+  return of ? of->settings.prefix : outside;
+}
 
 result<engine> catalog::make_engine(engine_settings settings, analyzers& words) {
   if (!settings.text) return engine::make(std::move(settings));
@@ -79,11 +91,11 @@ result<catalog> catalog::make(engine_settings settings) {
 catalog::catalog(engine_settings settings, engine rest, analyzers words)
     : settings_(std::move(settings)), analyzers_(std::move(words)), rest_{nullptr, std::move(rest)} {}
 
-const catalog::part& catalog::owner_of(std::string_view key) const {
+const catalog_part& catalog::owner_of(std::string_view key) const {
   return parts_.empty() || is_synonyms(key) ? rest_ : part_around(key);
 }
 
-const catalog::part& catalog::part_around(std::string_view key) const {
+const catalog_part& catalog::part_around(std::string_view key) const {
   for (;;) {
     const auto after = parts_.upper_bound(key);
     if (after == parts_.begin()) return rest_;
@@ -94,24 +106,100 @@ const catalog::part& catalog::part_around(std::string_view key) const {
   }
 }
 
-std::optional<engine>& catalog::engine_to_change(std::string_view key) {
-  auto& owner = const_cast<part&>(owner_of(key));
+std::optional<engine>& catalog::owner_to_change(std::string_view key) {
+  auto& owner = const_cast<catalog_part&>(owner_of(key));
   note_work(owner);
   return owner.index;
 }
 
-void catalog::note_work(part& in) {
-  if (in.of && in.index && !std::exchange(in.has_work, true)) with_work_.push_back(in.of->settings.prefix);
+engine* catalog::engine_to_change(const std::optional<std::string>& prefix) {
+  const auto found = prefix ? parts_.find(*prefix) : parts_.end();
+  auto* in = !prefix ? &rest_ : found != parts_.end() ? &found->second : nullptr;
+  if (in == nullptr || !in->index) return nullptr;
+  note_work(*in);
+  return &*in->index;
 }
 
-const engine* catalog::filled_with(std::string_view key) const {
+void catalog::note_work(catalog_part& in) {
+  if (in.index && !std::exchange(in.has_work, true)) with_work_.push_back(in.name());
+}
+
+void catalog::note_left_out(std::string_view key, bool is_left_out) {
+  auto& keys = const_cast<catalog_part&>(part_around(key)).left_out;
+  if (is_left_out)
+    keys.emplace(key);
+  else if (const auto found = keys.find(key); found != keys.end())
+    keys.erase(found);
+}
+
+const catalog_part* catalog::filled_with(std::string_view key) const {
   if (!rebuild_ || !key.starts_with(rebuild_->at.prefix) || is_synonyms(key)) return nullptr;
-  if (!rebuild_->built) return table_.of_key(key) ? nullptr : &*rest_.index;
-  return &*rebuild_->built->index;
+  if (!rebuild_->built) return table_.of_key(key) ? nullptr : &rest_;
+  return &*rebuild_->built;
 }
 
-engine* catalog::filled_with(std::string_view key) {
-  return const_cast<engine*>(std::as_const(*this).filled_with(key));
+engine* catalog::filled_to_change(std::string_view key) {
+  auto* filled = const_cast<catalog_part*>(filled_with(key));
+  if (filled == nullptr) return nullptr;
+  note_work(*filled);
+  return &*filled->index;
+}
+
+std::vector<const catalog_part*> catalog::parts_with(const key_ranges& keys) const {
+  const auto is_within_a_part = [this](const key_ranges::range& range) {
+    const auto& around = part_around(range.start);
+    const auto end = prefix_end(around.name());
+    return around.of && (end.empty() || (!range.end.empty() && range.end <= end));
+  };
+  std::vector<const catalog_part*> found;
+  if (!std::ranges::all_of(keys.ranges(), is_within_a_part)) found.push_back(&rest_);
+  if (!settled_) {
+    for (const auto& [prefix, one] : parts_)
+      if (keys.overlaps(prefix, prefix_end(prefix))) found.push_back(&one);
+    return found;
+  }
+  for (const auto& range : keys.ranges()) {
+    auto next = parts_.upper_bound(range.start);
+    if (next != parts_.begin() && range.start.starts_with(std::prev(next)->first)) --next;
+    for (; next != parts_.end() && (range.end.empty() || next->first < range.end); ++next)
+      if (found.empty() || found.back() != &next->second) found.push_back(&next->second);
+  }
+  return found;
+}
+
+part_set catalog::parts_changed_by(const std::string& prefix) const {
+  part_set changed{prefix};
+  if (prefix.empty()) changed.add(part_around(settings_.scope.synonyms_key).name());
+  if (settled_) return changed;
+  if (!prefix.empty())
+    for (const auto* one : parts_with(key_ranges{{prefix}}))
+      changed.add(one->name());
+  else
+    for (const auto& one : parts_)
+      if (!is_wanted(one.first) || is_wanted(prefix)) changed.add(one.first);
+  return changed;
+}
+
+std::vector<std::string> catalog::first_keys(const key_ranges::range& keys, std::size_t most) const {
+  const auto wanted = key_ranges::union_of({keys});
+  auto sources = parts_with(wanted);
+  if (rebuild_) sources.push_back(rebuild_->built ? &*rebuild_->built : &rest_);
+  std::vector<std::string> found;
+  for (const auto* one : sources) {
+    if (one->index) {
+      const auto& docs = one->index->indexes().docs;
+      for (const auto d : docs.first_with_keys(wanted, most))
+        found.emplace_back(docs.at(d).key);
+    }
+    auto next = one->left_out.lower_bound(keys.start);
+    for (std::size_t taken = 0; taken < most && next != one->left_out.end() && wanted.contains(*next);
+         ++taken)
+      found.push_back(*next++);
+  }
+  std::ranges::sort(found);
+  found.erase(std::unique(found.begin(), found.end()), found.end());
+  found.resize(std::min(found.size(), most));
+  return found;
 }
 
 std::optional<vector_settings> catalog::graph_for(const embedding_model& model) const {
@@ -123,7 +211,7 @@ std::optional<vector_settings> catalog::graph_for(const embedding_model& model) 
   return settings;
 }
 
-catalog::part catalog::make_part(const collection_table::row& of) {
+catalog_part catalog::make_part(const collection_table::row& of) {
   const auto policy = policy_in(of.get());
   const auto& own = policy.analysis();
   if (!policy.is_indexed()) return {of, std::nullopt};
@@ -201,30 +289,46 @@ void catalog::check_rebuild() {
     if (std::exchange(built->of, now.front()) != now.front()) built->index->configure(built->of);
   } else if (now != rebuild_->inside) {
     rest_.foreign.push_back(rebuild_->at.prefix);
+    note_work(rest_);
     rebuild_.reset();
   }
 }
 
 /// The part takes all keys of its prefix over.
-void catalog::install(part made) {
+void catalog::install(catalog_part made) {
   const auto prefix = made.of->settings.prefix;
   if (rebuild_ && rebuild_->built && rebuild_->at.prefix == prefix) rebuild_.reset();
-  for (auto next = parts_.lower_bound(prefix); next != parts_.end() && next->first.starts_with(prefix);)
+  for (auto next = parts_.lower_bound(prefix); next != parts_.end() && next->first.starts_with(prefix);) {
+    made.left_out.merge(next->second.left_out);
     next = parts_.erase(next);
-  auto& around = const_cast<part&>(part_around(prefix));
-  if (around.index && around.index->has_any(key_ranges{{prefix}})) around.foreign.push_back(prefix);
+  }
+  auto& around = const_cast<catalog_part&>(part_around(prefix));
+  for (auto next = around.left_out.lower_bound(prefix);
+       next != around.left_out.end() && next->starts_with(prefix);)
+    made.left_out.insert(around.left_out.extract(next++));
+  if (around.index && around.index->has_any(key_ranges{{prefix}})) {
+    around.foreign.push_back(prefix);
+    note_work(around);
+  }
   note_work(parts_.emplace(prefix, std::move(made)).first->second);
+}
+
+bool catalog::is_rebuild_complete() const {
+  return rebuild_ && rebuild_->scanned &&
+         (!rebuild_->built || rebuild_->built->index->unlinked() <= unlinked_at_takeover);
 }
 
 void catalog::finish_rebuild() {
   auto done = *std::exchange(rebuild_, std::nullopt);
-  if (done.built)
-    install(*std::move(done.built));
-  else
-    std::erase_if(parts_, [&](const auto& one) {
-      return one.first.starts_with(done.at.prefix) && !is_wanted(one.first);
-    });
-  plan();
+  if (done.built) return install(*std::move(done.built));
+  std::set<std::string, std::less<>> left_out;
+  for (auto next = parts_.begin(); next != parts_.end();) {
+    const bool ends = next->first.starts_with(done.at.prefix) && !is_wanted(next->first);
+    if (ends) left_out.merge(next->second.left_out);
+    next = ends ? parts_.erase(next) : std::next(next);
+  }
+  for (const auto& key : left_out)
+    note_left_out(key, true);
 }
 
 /// Begins the next rebuild. Removed collections come last: what is within a new one ends with its rebuild.
@@ -253,32 +357,31 @@ void catalog::scanned(const scan_position& asked, std::optional<std::string> nex
   if (next_scan() != asked) return;
   rebuild_->scanned = !next;
   if (next) rebuild_->at.from = *std::move(next);
-  if (rebuild_->scanned && (!rebuild_->built || rebuild_->built->index->unlinked() <= unlinked_at_takeover))
-    finish_rebuild();
 }
 
-void catalog::put(std::string_view key, blob value, media_type type, revision_t mod_revision,
-                  bool has_vector) {
-  note_size(key, value.size());
-  auto& owner = engine_to_change(key);
-  if (auto* filled = filled_with(key)) {
-    filled->put(key, value, type, mod_revision, has_vector);
+void catalog::put(std::string_view key, blob value, media_type type, revision_t mod_revision, bool has_vector,
+                  loaded_by_engine loaded) {
+  note_left_out(key, value.size() > settings_.scope.value_bytes_max || is_synonyms(key));
+  auto& owner = owner_to_change(key);
+  if (auto* filled = filled_to_change(key)) {
+    filled->put(key, value, type, mod_revision, has_vector,
+                filled == &*rest_.index ? loaded.of_rest : nullptr);
     if (owner && owner->revision_of(key) == mod_revision) return;
   }
-  if (owner) owner->put(key, std::move(value), type, mod_revision, has_vector);
+  if (owner) owner->put(key, std::move(value), type, mod_revision, has_vector, loaded.of_owner);
 }
 
 void catalog::erase(std::string_view key) {
-  forget_left_out(key);
-  if (auto* filled = filled_with(key)) filled->erase(key);
-  if (auto& owner = engine_to_change(key)) owner->erase(key);
+  note_left_out(key, false);
+  if (auto* filled = filled_to_change(key)) filled->erase(key);
+  if (auto& owner = owner_to_change(key)) owner->erase(key);
 }
 
 std::optional<revision_t> catalog::revision_of(std::string_view key) const {
   const auto& owner = owner_of(key).index;
   const auto held = owner ? owner->revision_of(key) : std::nullopt;
   const auto* filled = filled_with(key);
-  return !filled || filled->revision_of(key) == held ? held : std::nullopt;
+  return !filled || filled->index->revision_of(key) == held ? held : std::nullopt;
 }
 
 result<void> catalog::put_embedding(std::string_view key, revision_t mod_revision,
@@ -286,7 +389,7 @@ result<void> catalog::put_embedding(std::string_view key, revision_t mod_revisio
                                     const blob& stored) {
   // The state keeps the vectors that clients have brought, whatever their collection says.
   const bool wanted = table_.embeds(key);
-  if (auto* filled = wanted ? filled_with(key) : nullptr)
+  if (auto* filled = wanted ? filled_to_change(key) : nullptr)
     if (auto done = filled->put_embedding(key, mod_revision, passages, vectors, stored); !done) return done;
   const auto* of = owner_of(key).of.get();
   if (!wanted && of && !of->settings.embed) return {};
@@ -294,22 +397,34 @@ result<void> catalog::put_embedding(std::string_view key, revision_t mod_revisio
   if (const auto& had = model_of(of, model_), &now = table_.model_of(key, model_);
       !settled_ && had != now && !keeps_client_vectors(had, now))
     return {};
-  auto& owner = engine_to_change(key);
+  auto& owner = owner_to_change(key);
   return owner ? owner->put_embedding(key, mod_revision, std::move(passages), vectors, stored)
                : result<void>{};
 }
 
 bool catalog::adopt_embedding(std::string_view key, revision_t mod_revision, const blob& stored) {
   if (!table_.embeds(key) || filled_with(key)) return false;
-  auto& owner = engine_to_change(key);
+  auto& owner = owner_to_change(key);
   return owner && owner->adopt_embedding(key, mod_revision, stored);
+}
+
+void catalog::drop_vectors(const std::string& prefix) {
+  rest_.index->drop_vectors(key_ranges{{prefix}});
+  note_work(rest_);
+}
+
+void catalog::drop_client_vectors(std::string_view key) {
+  if (!model_.clients_make_vectors() || &owner_of(key) != &rest_) return;
+  rest_.index->drop_vectors_of(key);
+  note_work(rest_);
 }
 
 result<void> catalog::use_model(const embedding_model& of_cluster, std::optional<vector_settings> graph) {
   model_ = of_cluster;
   graph_ = graph;
+  ++model_changes_;
   result<void> done;
-  each_engine(*this, [&](engine& one) {
+  change_each_engine([&](engine& one) {
     const auto& model = model_of(one.indexes().of.get(), model_);
     if (done && (&model == &model_ || !graph || !one.indexes().vectors))
       done = one.reset_vectors(graph_for(model));
@@ -318,47 +433,45 @@ result<void> catalog::use_model(const embedding_model& of_cluster, std::optional
   return done;
 }
 
-/// Erases some of the documents that other parts have taken over. Returns whether there were any.
-bool catalog::erase_foreign() {
-  auto* from = &rest_;
-  for (auto next = parts_.begin(); from->foreign.empty(); from = &next++->second)
-    if (next == parts_.end()) return false;
-  note_work(*from);
-  if (from->index->erase_some(from->foreign.back(), erased_at_once)) return true;
-  from->foreign.pop_back();
+void catalog::merge_part(const std::string& name) {
+  const auto merge = [this](catalog_part& one) {
+    if (!std::exchange(one.has_work, false)) return;
+    const bool has_foreign =
+        !one.foreign.empty() && one.index->erase_some(one.foreign.back(), erased_at_once);
+    if (one.index->merge_some() || has_foreign) note_work(one);
+  };
+  if (name.empty()) merge(rest_);
+  if (const auto found = parts_.find(name); found != parts_.end()) merge(found->second);
+  if (rebuild_ && rebuild_->built && rebuild_->at.prefix == name) merge(*rebuild_->built);
+}
+
+bool catalog::can_settle() const {
+  const auto has_part = [](const auto& one) { return has_erased_foreign(one.second); };
+  return !settled_ &&
+         (is_rebuild_complete() || has_erased_foreign(rest_) || std::ranges::any_of(parts_, has_part));
+}
+
+void catalog::settle() {
+  if (is_rebuild_complete()) finish_rebuild();
+  each_part(*this, [this](catalog_part& one) {
+    while (has_erased_foreign(one))
+      one.foreign.pop_back();
+    if (!one.foreign.empty()) note_work(one);
+  });
   plan();
-  return true;
 }
 
 bool catalog::merge_some() {
-  bool more = rest_.index->merge_some();
-  if (!settled_) more = erase_foreign() || more;
-  if (rebuild_ && rebuild_->built) {
-    auto& filled = *rebuild_->built->index;
-    more = filled.merge_some() || more;
-    if (rebuild_->scanned && filled.unlinked() <= unlinked_at_takeover) {
-      finish_rebuild();
-      return true;
-    }
-  }
-  // The parts take turns, so that one call stays short.
-  if (with_work_.empty()) return more;
-  const auto next = parts_.find(with_work_.front());
-  with_work_.pop_front();
-  if (next != parts_.end() && std::exchange(next->second.has_work, false) && next->second.index->merge_some())
-    note_work(next->second);
-  return more || !with_work_.empty();
-}
-
-std::size_t catalog::unlinked() const {
-  std::size_t sum = 0;
-  each_engine(*this, [&](const engine& one) { sum += one.unlinked(); });
-  return sum;
+  for (const auto& name : take_parts_with_work())
+    merge_part(name);
+  if (!can_settle()) return !with_work_.empty();
+  settle();
+  return true;
 }
 
 engine::sizes catalog::size() const {
   engine::sizes sum;
-  each_engine(*this, [&](const engine& one) {
+  each_engine([&](const engine& one) {
     const auto s = one.size();
     sum.text_bytes += s.text_bytes;
     sum.vector_bytes += s.vector_bytes;

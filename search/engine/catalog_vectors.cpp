@@ -1,6 +1,6 @@
-// Which model and which vector a search by meaning uses, and what its passages refer to.
+#include "search/engine/catalog_vectors.hpp"
 
-#include "search/engine/catalog.hpp"
+#include "search/engine/catalog_selection.hpp"
 #include "search/engine/chosen_fields.hpp"
 #include "search/engine/hit_passages.hpp"
 
@@ -8,20 +8,37 @@
 
 namespace troupe::search {
 
-model_choice catalog::model_for(const search_request& request, const key_ranges* readable) const {
-  if (!table_.has_models() || request.mode == search_mode::text) return {&model_};
-  const auto keys = keys_of(request, readable);
-  if (!keys) return {&model_, unknown_collection(request)};
+namespace {
+
+/// Returns the document of the key in the engine that owns it. Errors as vector_like().
+result<doc_id> liked(const catalog& from, const std::string& key, const key_ranges* readable) {
+  const auto& owner = from.owner_of(key).index;
+  const auto d =
+      owner && (!readable || readable->contains(key)) ? owner->indexes().docs.find(key) : std::nullopt;
+  if (!d) return error{errc::not_found, "there is no key " + quoted_key(key) + " in the index"};
+  if (const auto& vectors = owner->indexes().vectors; vectors && vectors->contains(*d)) return *d;
+  const bool may_come =
+      from.table().embeds(key) && from.table().model_of(key, from.cluster_model()).nodes_make_vectors();
+  return error{errc::not_found, "the value of " + quoted_key(key) + " has no vector" +
+                                    (may_come ? "; if it is new, use vectors=wait" : "")};
+}
+
+} // namespace
+
+model_choice model_for(const catalog& from, const search_request& request, const key_ranges* readable) {
+  if (!from.table().has_models() || request.mode == search_mode::text) return {&from.cluster_model()};
+  const auto keys = keys_of(from, request, readable);
+  if (!keys) return {&from.cluster_model(), unknown_collection(request)};
   if (request.like)
-    if (const auto d = liked(*request.like, readable); !d)
-      return {&model_, bad_search("like", d.error().detail)};
+    if (const auto d = liked(from, *request.like, readable); !d)
+      return {&from.cluster_model(), bad_search("like", d.error().detail)};
   std::vector<const collection*> searched;
-  std::set<const part*> listed;
+  std::set<const catalog_part*> listed;
   if (request.keys)
     for (const auto& key : *request.keys)
-      if (keys->contains(key)) listed.insert(&owner_of(key));
-  const auto parts = select(*keys);
-  const auto is_listed = [&](const selected& one) { return listed.contains(one.in); };
+      if (keys->contains(key)) listed.insert(&from.owner_of(key));
+  const auto parts = select_parts(from, *keys);
+  const auto is_listed = [&](const selected_part& one) { return listed.contains(one.in); };
   const bool narrows = std::ranges::any_of(parts, is_listed);
   for (const auto& one : parts)
     if (!narrows || is_listed(one)) searched.push_back(one.in->of.get());
@@ -29,16 +46,17 @@ model_choice catalog::model_for(const search_request& request, const key_ranges*
   if (finds_nothing) {
     // If the caller can only search collections, its query is for their model even while they are empty.
     auto outside = *keys;
-    for (const auto& [prefix, one] : parts_) {
+    for (const auto& [prefix, one] : from.parts()) {
       if (outside.with_prefix(prefix).empty()) continue;
-      if (takes_query(one, request)) searched.push_back(one.of.get());
+      if (takes_query(from, one, request)) searched.push_back(one.of.get());
       if (readable && !readable->all()) outside = outside.without_prefix(prefix);
     }
     if (searched.empty() || !outside.empty())
-      searched = {keys->empty() && request.collection.empty() ? nullptr : part_for(request).of.get()};
+      searched = {keys->empty() && request.collection.empty() ? nullptr : part_for(from, request).of.get()};
   }
-  auto choice = choose_model(request, searched, model_,
-                             request.like ? &table_.model_of(*request.like, model_) : nullptr);
+  auto choice =
+      choose_model(request, searched, from.cluster_model(),
+                   request.like ? &from.table().model_of(*request.like, from.cluster_model()) : nullptr);
   // Keys that find nothing need no choice between models.
   if (((request.keys && !narrows) || (finds_nothing && searched.size() > 1)) &&
       (!choice.refusal || choice.refusal->part == "collection"))
@@ -46,19 +64,19 @@ model_choice catalog::model_for(const search_request& request, const key_ranges*
   return choice;
 }
 
-bool catalog::meets_no_vector(const search_request& request, const key_ranges* readable) const {
-  if (request.collection.empty() && table_.embeds(request.prefix)) return false;
-  const auto keys = keys_of(request, readable);
+bool meets_no_vector(const catalog& from, const search_request& request, const key_ranges* readable) {
+  if (request.collection.empty() && from.table().embeds(request.prefix)) return false;
+  const auto keys = keys_of(from, request, readable);
   if (!keys) return true;
   // Until a rebuild ends, the old index has the vectors.
-  const auto has_vectors = [](const selected& one) { return policy_in(one.in->of.get()).has_vectors(); };
-  return !keys->empty() && !table_.embeds(keys->ranges().front().start) &&
-         std::ranges::none_of(select(*keys), has_vectors);
+  const auto has_vectors = [](const selected_part& one) { return policy_in(one.in->of.get()).has_vectors(); };
+  return !keys->empty() && !from.table().embeds(keys->ranges().front().start) &&
+         std::ranges::none_of(select_parts(from, *keys), has_vectors);
 }
 
-bool catalog::changes_model_for(const search_request& request, const key_ranges& readable) const {
-  if (settled_ || (request.mode == search_mode::text && !request.include_vectors)) return false;
-  const auto keys = keys_of(request, &readable).value_or(key_ranges{});
+bool changes_model_for(const catalog& from, const search_request& request, const key_ranges& readable) {
+  if (from.settled() || (request.mode == search_mode::text && !request.include_vectors)) return false;
+  const auto keys = keys_of(from, request, &readable).value_or(key_ranges{});
   const auto concerns = [&](const collection& one) {
     const auto& own = one.settings;
     const bool has_own_text = !own.embedded_fields.empty() || !own.html.empty() || own.html_text;
@@ -71,32 +89,22 @@ bool catalog::changes_model_for(const search_request& request, const key_ranges&
     return other && one.settings.prefix == other->settings.prefix &&
            one.embedded_since == other->embedded_since;
   };
-  return std::ranges::any_of(table_.rows(),
+  return std::ranges::any_of(from.table().rows(),
                              [&](const auto& row) {
                                const auto& prefix = row->settings.prefix;
-                               return concerns(*row) && (!agree(*row, part_around(prefix).of.get()) ||
-                                                         has_parts_within(prefix));
+                               return concerns(*row) && (!agree(*row, from.part_around(prefix).of.get()) ||
+                                                         from.has_parts_within(prefix));
                              }) ||
-         std::ranges::any_of(parts_, [&](const auto& one) {
-           return concerns(*one.second.of) && !agree(*one.second.of, table_.of_key(one.first));
+         std::ranges::any_of(from.parts(), [&](const auto& one) {
+           return concerns(*one.second.of) && !agree(*one.second.of, from.table().of_key(one.first));
          });
 }
 
-result<doc_id> catalog::liked(const std::string& key, const key_ranges* readable) const {
-  const auto& owner = owner_of(key).index;
-  const auto d =
-      owner && (!readable || readable->contains(key)) ? owner->indexes().docs.find(key) : std::nullopt;
-  if (!d) return error{errc::not_found, "there is no key " + quoted_key(key) + " in the index"};
-  if (const auto& vectors = owner->indexes().vectors; vectors && vectors->contains(*d)) return *d;
-  const bool may_come = table_.embeds(key) && table_.model_of(key, model_).nodes_make_vectors();
-  return error{errc::not_found, "the value of " + quoted_key(key) + " has no vector" +
-                                    (may_come ? "; if it is new, use vectors=wait" : "")};
-}
-
-result<std::vector<float>> catalog::vector_like(const std::string& key, const key_ranges* readable) const {
-  const auto d = liked(key, readable);
+result<std::vector<float>> vector_like(const catalog& from, const std::string& key,
+                                       const key_ranges* readable) {
+  const auto d = liked(from, key, readable);
   if (!d) return d.error();
-  const auto& index = *owner_of(key).index->indexes().vectors;
+  const auto& index = *from.owner_of(key).index->indexes().vectors;
   const auto all = index.vectors_of(*d);
   std::vector<float> mean(index.settings().dimension);
   const auto count = all.size() / mean.size();
@@ -112,10 +120,11 @@ result<std::vector<float>> catalog::vector_like(const std::string& key, const ke
   return mean;
 }
 
-void catalog::add_passage_texts(search_hit& hit, const pace& pacing) const {
+void add_passage_texts(const catalog& from, search_hit& hit, const pace& pacing) {
   if (hit.passages.empty()) return;
   std::vector<text_part> parts;
-  if (const auto policy = table_.policy_of(hit.key); !policy.model(model_).clients_make_vectors()) {
+  if (const auto policy = from.table().policy_of(hit.key);
+      !policy.model(from.cluster_model()).clients_make_vectors()) {
     pacing.spend(2'000 + 10 * hit.value.size());
     hit.value = hit.value.loaded();
     const document d{hit.key, hit.value.view(), hit.type, hit.mod_revision};

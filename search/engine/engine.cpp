@@ -76,17 +76,20 @@ void engine::impl::set_synonyms(std::optional<synonyms> rules, revision_t revisi
   forget_caches();
 }
 
-void engine::put(std::string_view key, blob value, media_type type, revision_t mod_revision,
-                 bool has_vector) {
+void engine::put(std::string_view key, blob value, media_type type, revision_t mod_revision, bool has_vector,
+                 loaded_values* loaded) {
   auto& i = *impl_;
   if (i.text && i.is_synonyms(key))
     return i.set_synonyms(synonyms{value.loaded().view(), i.text->words()}, mod_revision);
-  if (!i.settings.scope.covers(key, type, has_vector ? 0 : value.size())) return erase(key);
-  const auto d = i.number_for(key);
+  if (!i.settings.scope.covers(key, type, has_vector ? 0 : value.size())) {
+    if (const auto d = loaded ? i.docs.place_of(key) : std::nullopt) loaded->forget(*d);
+    return erase(key);
+  }
+  const auto d = loaded ? i.number_for(key, *loaded) : i.docs.reserve(key);
   const bool is_indexed = i.docs.contains(d) && has_same_text(i.docs.at(d), value, type);
   const auto replaced = i.docs.at(d).value;
   i.docs.put(d, std::move(value), type, mod_revision);
-  if (i.text && !i.confirm(d)) {
+  if (i.text && !(loaded && i.confirm(d, *loaded))) {
     const auto stored = i.docs.at(d);
     if (!is_indexed) i.index_text(d, replaced);
     i.text_changes += impl::text_change_bytes + (type == media_type::bytes ? 0 : stored.value.size());
@@ -115,6 +118,11 @@ bool engine::erase_some(std::string_view prefix, std::size_t most) {
 
 void engine::drop_vectors(const key_ranges& keys) {
   impl_->docs.with_keys(keys).each([this](doc_id d) { impl_->drop_vectors(d); });
+}
+
+void engine::drop_vectors_of(std::string_view key) {
+  const auto d = impl_->vectors ? impl_->docs.find(key) : std::nullopt;
+  if (d && impl_->vectors->contains(*d)) impl_->drop_vectors(*d);
 }
 
 bool engine::has_any(const key_ranges& keys) const {
@@ -232,7 +240,7 @@ engine::sizes engine::size() const {
   s.documents = i.docs.size();
   if (i.text) {
     s.terms = i.text->terms();
-    s.text_bytes = i.text->memory_bytes() + capacity_bytes(i.unconfirmed);
+    s.text_bytes = i.text->memory_bytes();
   }
   if (i.renewal) s.text_bytes += i.renewal->index.memory_bytes();
   if (i.synonym_rules) s.text_bytes += i.synonym_rules->memory_bytes();

@@ -28,6 +28,7 @@ class index_reader;
 class index_writer;
 class workspace;
 struct engine_indexes;
+struct loaded_values;
 
 /// What a text index is for. A node without text search needs one for the rules, boosts and tie-break of a
 /// collection, and its words only if a boost asks for some.
@@ -66,14 +67,16 @@ public:
 
   /// Stores the newest value of a key in place of an older one, and drops the vectors of older revisions.
   /// Shares the blob. The value of the synonyms' key replaces the synonyms. A value that is too large for the
-  /// scope is stored only if it `has_vector`, and then without its words.
+  /// scope is stored only if it `has_vector`, and then without its words. A value that is among the
+  /// `loaded` ones is not indexed again.
   void put(std::string_view key, blob value, media_type type, revision_t mod_revision,
-           bool has_vector = false);
+           bool has_vector = false, loaded_values* loaded = nullptr);
   void erase(std::string_view key);
   /// Erases up to `most` of the documents whose keys have this prefix. Returns whether some are left.
   bool erase_some(std::string_view prefix, std::size_t most);
   /// Their documents stay.
   void drop_vectors(const key_ranges& keys);
+  void drop_vectors_of(std::string_view key);
   /// Whether one of these keys is indexed.
   bool has_any(const key_ranges& keys) const;
   /// For an engine whose scope has no synonyms' key. These rules are for all callers.
@@ -115,7 +118,7 @@ public:
   /// The newest mod_revision in the file that load_vectors() read; 0 when none was read.
   revision_t loaded_revision() const;
 
-  // engine_save_text.cpp: see catalog::save_text(). Precondition: there is a text index.
+  // engine_save_text.cpp: see save_text() and catalog_loader. Precondition: there is a text index.
   /// Something that decides what is indexed of a value.
   struct text_dependency {
     std::string_view name;
@@ -123,12 +126,13 @@ public:
   };
   std::vector<text_dependency> text_dependencies() const;
   void write_text(index_writer& out) const;
-  /// For an empty engine, which can only be destroyed if the reader fails.
-  void read_text(index_reader& in);
-  bool drop_some_unconfirmed();
-  std::uint64_t confirmed() const;
+  /// For an empty engine, which can only be destroyed if the reader fails. It must not be searched or merged
+  /// until drop_some_unconfirmed() has returned false.
+  loaded_values read_text(index_reader& in);
+  /// Erases some of the loaded documents that were not put. Returns whether there is more to do.
+  bool drop_some_unconfirmed(loaded_values& loaded);
 
-  // engine_save.cpp: see catalog::begin_save().
+  // engine_save.cpp: see begin_save() in catalog_files.hpp.
   std::uint64_t unsaved(index_kind of) const;
   void begin_save(index_kind of);
   void end_save(bool saved);
@@ -145,7 +149,7 @@ public:
   /// limits::search_results_max. The outcome is ok, or bad_request with `part` "q", "filter" or "vector", or
   /// with "mode", "filter" or "facets" when they need an index that this engine lacks. Paging, freshness and
   /// the revisions of the result are up to the caller. So is the vector of `like`. With `passages`, hits have
-  /// their whole values and need catalog::add_passage_texts().
+  /// their whole values and need add_passage_texts().
   ///
   /// With `readable`, here and below, the answer is that of an engine which has only these keys.
   search_result search(const search_request& request, const key_ranges* readable = nullptr,
@@ -173,7 +177,7 @@ public:
     std::uint64_t synonym_problems = 0;
     std::uint64_t vector_documents = 0;
     std::uint64_t vectors = 0;
-    std::uint64_t vector_bytes = 0; ///< also the keys if there is no text index
+    std::uint64_t vector_bytes = 0;    ///< also the keys if there is no text index
     std::uint64_t vectors_waiting = 0; ///< not in the graph yet
     std::uint64_t waiting_bytes = 0;   ///< of their floats, which a saved graph has too
   };

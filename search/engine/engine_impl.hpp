@@ -4,6 +4,7 @@
 
 #include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_indexes.hpp"
+#include "search/engine/loaded_values.hpp"
 #include "search/text/inverted_index.hpp"
 
 #include <functional>
@@ -29,9 +30,9 @@ struct engine::impl : engine_indexes {
 
   // engine_save_text.cpp
   /// As docs.reserve().
-  doc_id number_for(std::string_view key);
+  doc_id number_for(std::string_view key, const loaded_values& saved);
   /// Whether the loaded text index has the value that was just put.
-  bool confirm(doc_id d);
+  bool confirm(doc_id d, loaded_values& saved);
   void erase_text(doc_id d);
   std::function<const blob&(doc_id)> values() const {
     return [this](doc_id d) -> const blob& { return docs.at(d).value; };
@@ -54,19 +55,9 @@ struct engine::impl : engine_indexes {
   doc_set reserve;   ///< documents whose vectors were loaded and not adopted yet: hidden in `vectors`
   revision_t loaded; ///< newest mod_revision in the loaded file
 
-  /// A value that the loaded text index has, and that was not put yet. Its key is reserved in `docs`.
-  struct loaded_value {
-    revision_t mod_revision;
-    std::uint32_t checksum = 0;
-    bool is_loaded = false;
-  };
-  std::vector<loaded_value> unconfirmed; ///< by document
-  doc_id next_unconfirmed = 0;           ///< follows the one that was put last
-  std::uint64_t confirmed = 0;
-  doc_id dropped_until = 0; ///< drop_some_unconfirmed() has passed the documents before this one
   /// What a put or an erase counts for beside the bytes of its value.
   static constexpr std::uint64_t text_change_bytes = 32;
-  std::uint64_t text_changes = 0;   ///< see catalog::unsaved()
+  std::uint64_t text_changes = 0;   ///< see engine::unsaved()
   std::uint64_t vector_changes = 0; ///< likewise
   std::uint64_t& changes(index_kind of) { return of == index_kind::text ? text_changes : vector_changes; }
   struct running_save {

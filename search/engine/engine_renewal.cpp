@@ -41,7 +41,6 @@ bool engine::impl::fill_renewal() {
 bool engine::impl::renew_some() {
   if (renewal && docs.content_bytes() * renewed_share / 2 >= docs.content_peak()) renewal.reset();
   if (!renewal && docs.content_bytes() * renewed_share >= docs.content_peak()) return false;
-  if (!unconfirmed.empty()) return false; // their values are still to come
   if (text) {
     if (!renewal) renewal = std::make_unique<renewed_text>(renewed_text{text->empty_like()});
     if (!fill_renewal()) return true;

@@ -124,58 +124,61 @@ void engine::write_text(index_writer& out) const {
   });
 }
 
-void engine::read_text(index_reader& in) {
+loaded_values engine::read_text(index_reader& in) {
+  loaded_values loaded;
   auto& i = *impl_;
   auto& index = i.text->inverted();
   index.read(in);
-  if (in.failed()) return;
+  if (in.failed()) return loaded;
   const auto most = std::min(in.number(), std::uint64_t{index.slots().end()});
   i.docs.make_room(most);
   constexpr std::uint64_t least_bytes = 8; // of content, for each of these
   i.docs.raise_content_peak(least_bytes *
                             (index.slots().end() + index.words().limit() + index.fields().limit()));
-  i.unconfirmed.reserve(most);
+  loaded.unconfirmed.reserve(most);
   std::string key;
   while (const auto slot = in.number(index.slots().end())) {
     const auto shared = in.number(key.size());
     const auto rest = in.text();
-    in.require(i.unconfirmed.empty() || std::string_view{key}.substr(shared) < rest, "keys are out of order");
+    in.require(loaded.unconfirmed.empty() || std::string_view{key}.substr(shared) < rest,
+               "keys are out of order");
     key.resize(shared);
     key += rest;
     const revision_t mod_revision{in.number()};
     const auto checksum = in.value<std::uint32_t>();
-    if (in.failed() || !in.require(key.size() <= limits::key_bytes_max, "a key is too long")) return;
+    if (in.failed() || !in.require(key.size() <= limits::key_bytes_max, "a key is too long")) return loaded;
     const auto d = i.docs.reserve(key);
-    if (!in.require(index.restore(static_cast<slot_t>(slot - 1), d), "two keys have one slot")) return;
-    i.unconfirmed.resize(std::size_t{d} + 1);
-    i.unconfirmed[d] = {mod_revision, checksum, true};
+    if (!in.require(index.restore(static_cast<slot_t>(slot - 1), d), "two keys have one slot")) return loaded;
+    loaded.unconfirmed.resize(std::size_t{d} + 1);
+    loaded.unconfirmed[d] = {mod_revision, checksum, true};
     in.pacing().spend(300);
   }
   if (!in.failed()) index.recount(in);
+  return loaded;
 }
 
 /// The loaded documents are numbered in the order of their keys, in which a read view brings them too.
-doc_id engine::impl::number_for(std::string_view key) {
-  const auto d = next_unconfirmed;
+doc_id engine::impl::number_for(std::string_view key, const loaded_values& saved) {
+  const auto& unconfirmed = saved.unconfirmed;
+  const auto d = saved.next;
   return d < unconfirmed.size() && unconfirmed[d].is_loaded && docs.at(d).key == key ? d : docs.reserve(key);
 }
 
-bool engine::impl::confirm(doc_id d) {
-  if (d >= unconfirmed.size()) return false;
-  next_unconfirmed = d + 1;
-  const auto saved = std::exchange(unconfirmed[d], {});
+bool engine::impl::confirm(doc_id d, loaded_values& saved) {
+  if (d >= saved.unconfirmed.size()) return false;
+  saved.next = d + 1;
+  const auto former = std::exchange(saved.unconfirmed[d], {});
   const auto now = docs.at(d);
-  if (!saved.is_loaded || saved.mod_revision != now.mod_revision) return false;
-  const auto mark = saved.checksum - checksum_of(now) - size_mark(now, settings.scope);
+  if (!former.is_loaded || former.mod_revision != now.mod_revision) return false;
+  const auto mark = former.checksum - checksum_of(now) - size_mark(now, settings.scope);
   if (mark == 0) text_changes += text_change_bytes; // so that it is saved with the mark
   const bool same =
       mark == later_rules_mark || (mark == 0 && !is_indexed_differently_since_0_4(document_of(d), settings));
-  confirmed += same ? 1 : 0;
+  saved.confirmed += same ? 1 : 0;
   return same;
 }
 
 void engine::impl::erase_text(doc_id d) {
-  if (d < unconfirmed.size()) unconfirmed[d] = {};
   // By its size, so that much deleted text does not stay in the file.
   constexpr std::uint64_t word_bytes = 8;
   if (const auto slot = slots().slot_of(d))
@@ -184,17 +187,17 @@ void engine::impl::erase_text(doc_id d) {
   if (renewal) renewal->index.erase(d);
 }
 
-bool engine::drop_some_unconfirmed() {
+bool engine::drop_some_unconfirmed(loaded_values& loaded) {
   auto& i = *impl_;
-  if (!i.unconfirmed.empty()) {
+  if (!loaded.unconfirmed.empty()) {
     std::size_t dropped = 0;
-    for (auto& d = i.dropped_until; d < i.unconfirmed.size(); ++d) {
-      if (!i.unconfirmed[d].is_loaded) continue;
+    for (auto& d = loaded.dropped_until; d < loaded.unconfirmed.size(); ++d) {
+      if (!loaded.unconfirmed[d].is_loaded) continue;
       if (dropped++ == dropped_at_once) return true;
       i.erase_text(d);
       if (!i.reserve.contains(d)) i.docs.release(d);
     }
-    i.unconfirmed = std::vector<impl::loaded_value>{};
+    loaded.unconfirmed = std::vector<loaded_values::value>{};
   } else if (i.text->inverted().awaits_values()) {
     i.text->inverted().read_keywords_in_values(i.values(), keywords_at_once);
   } else {
@@ -203,10 +206,6 @@ bool engine::drop_some_unconfirmed() {
   // A view that was made meanwhile would never learn of the documents in older slots.
   i.forget_caches();
   return true;
-}
-
-std::uint64_t engine::confirmed() const {
-  return impl_->confirmed;
 }
 
 } // namespace troupe::search

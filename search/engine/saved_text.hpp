@@ -1,14 +1,18 @@
 #pragma once
 
-// The file with the text indexes of all engines of a node (docs/internals/formats.md). catalog::save_text()
+// The file with the text indexes of all engines of a node (docs/internals/formats.md). save_text()
 // writes it.
 
 #include "base/file.hpp"
 #include "base/ids.hpp"
+#include "search/documents/block_file.hpp"
 
 #include <string>
 
 namespace troupe::search {
+
+/// The version changes with the layout, and with any rule that changes what is indexed of a value.
+inline constexpr block_file_kind saved_text_file{"troupeTX", 1};
 
 /// Where the file comes from.
 struct saved_text_origin {
@@ -18,6 +22,8 @@ struct saved_text_origin {
   friend bool operator==(const saved_text_origin&, const saved_text_origin&) = default;
 };
 
+/// Reads what the file begins with.
+saved_text_origin read_origin(block_reader& in);
 /// Reads only the beginning. errc::not_found, errc::corrupt; errc::foreign: another kind or version.
 result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::string& path);
 

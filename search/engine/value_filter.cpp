@@ -36,6 +36,7 @@ doc_id value_filter::document_of(const key_value& value, const collection_settin
     documents_ = {};
     bytes_ = 0;
   }
+  ++analysed_;
   bytes_ += document_cost + value.value.size();
   documents_[newest_] = {value.mod_revision, value.key};
   index_->put(newest_, extract({value.key, value.value.loaded().view(), value.type, value.mod_revision},

@@ -28,6 +28,8 @@ public:
   bool matches(const query_node& filter, const key_value& value, const collection_settings& fields = {});
   /// Call when the fields of a key have changed.
   void forget_values() { documents_ = {}; }
+  /// How many values it has analysed so far.
+  std::uint64_t analysed() const { return analysed_; }
 
 private:
   doc_id document_of(const key_value& value, const collection_settings& fields);
@@ -37,6 +39,7 @@ private:
   std::array<std::pair<revision_t, std::string>, 2> documents_; ///< what the index has, by doc_id
   doc_id newest_ = 0;
   std::size_t bytes_ = 0; ///< that were put since the index was made
+  std::uint64_t analysed_ = 0;
 };
 
 } // namespace troupe::search

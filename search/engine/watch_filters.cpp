@@ -37,4 +37,11 @@ bool watch_filters::matches(filter& wanted, const key_value& value) {
   return matcher.matches(tree->second, value, analysis);
 }
 
+std::uint64_t watch_filters::analysed() const {
+  std::uint64_t sum = 0;
+  for (const auto& one : by_language_)
+    sum += one.second.analysed();
+  return sum;
+}
+
 } // namespace troupe::search

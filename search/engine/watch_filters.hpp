@@ -25,6 +25,8 @@ public:
   /// Fails as value_filter::parse() does.
   result<filter> parse(std::string text);
   bool matches(filter& wanted, const key_value& value);
+  /// How many values it has analysed so far.
+  std::uint64_t analysed() const;
 
 private:
   value_filter& in_language(const std::string& language);

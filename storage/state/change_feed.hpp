@@ -34,7 +34,7 @@ public:
 
   /// Contains no changes of entries up to `begin`, after which the key space had this revision.
   explicit change_feed(index_t begin = {}, revision_t revision = {})
-      : floor_(begin), revision_floor_(revision) {}
+      : begin_(begin), floor_(begin), revision_floor_(revision) {}
 
   /// Beyond so many keys both bounds grow in proportion, as the time to build an index does. The changes
   /// during a build must fit, or it begins again without end.
@@ -48,6 +48,8 @@ public:
   /// Those prefixes, for the entries in (after, upto]. Each counts for its last entry only.
   std::vector<std::string> drops_between(index_t after, index_t upto) const;
 
+  /// The entry of the snapshot from which the state was loaded; 0: there was none.
+  index_t begin() const { return begin_; }
   /// Every change after this index is in the feed.
   index_t floor() const { return floor_; }
   using position = std::deque<record>::const_iterator;
@@ -67,6 +69,7 @@ private:
   std::deque<record> records_;
   std::map<std::string, index_t> drops_; ///< at most one for each change of a collection after the floor
   std::size_t bytes_ = 0;
+  index_t begin_;
   index_t floor_;
   revision_t revision_floor_;
 };

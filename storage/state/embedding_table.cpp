@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "command/vectors.hpp"
 #include "storage/state/key_space_key.hpp"
+#include "storage/state/range_scan.hpp"
 
 #include <absl/container/btree_set.h>
 
@@ -81,19 +82,18 @@ auto slots_with_prefix(Slots& slots, const std::string& prefix) {
                    end.empty() ? slots.end() : slots.lower_bound(key_probe{end})};
 }
 
-/// Calls is_last() for the keys with a prefix, and returns whether it was true for one.
+/// Calls is_last(key, mod_revision) for the keys with a prefix, and returns whether it was true for one.
 template <class Visit>
 bool any_key_with(const std::string& prefix, const key_space& keys, Visit is_last) {
-  range_query page;
-  page.start = prefix;
-  page.end = prefix_end(prefix);
-  page.keys_only = true;
-  for (;;) {
-    const auto found = keys.range(page, keys.revision());
-    if (std::ranges::any_of(found.items, is_last)) return true;
-    if (!found.more) return false;
-    page.start = found.items.back().key + '\0';
-  }
+  auto budget = scan_budget::unlimited();
+  work_budget all;
+  bool found = false;
+  range_cursor{key_span::range(prefix, prefix_end(prefix)), keys.revision(), false}.advance(
+      keys, budget, all, [&](std::string_view key, const version& v) {
+        found = is_last(key, v.mod_revision);
+        return !found;
+      });
+  return found;
 }
 
 } // namespace
@@ -104,7 +104,7 @@ struct embedding_table::content {
       retired; ///< for read views, oldest first; not in bytes()
   absl::btree_multiset<dropped_slot, compare_embeddings> dropped;                             ///< likewise
   std::map<std::string, absl::btree_set<pending_slot, compare_pending>, std::less<>> pending; ///< by alias
-  std::uint64_t failed = 0; ///< of `stored`
+  std::uint64_t failed = 0;                                                                   ///< of `stored`
 };
 
 embedding_table::embedding_table() : content_(std::make_unique<content>()) {}
@@ -188,17 +188,17 @@ outcome embedding_table::replace_collection(const collection_change& change, ind
     return keeps_client_vectors(model_before(key), after.model_of(key, state_.model));
   };
   // By keys, because a node that has loaded a snapshot may have the vectors of later entries.
-  const auto may_lose = [&](const key_value& v) {
-    return model_before(v.key).clients_make_vectors() && !stays(v.key);
+  const auto may_lose = [&](std::string_view key, revision_t) {
+    return model_before(key).clients_make_vectors() && !stays(key);
   };
   for (const auto& prefix : prefixes)
     if (has_models && !change.drop_vectors && any_key_with(prefix, keys, may_lose))
       return outcome::drops_vectors;
   collections_ = after;
   for (const auto& prefix : prefixes)
-    any_key_with(prefix, keys, [&](const key_value& v) {
-      if (!stays(v.key)) drop(v.key, v.mod_revision, model_before(v.key), keys);
-      add_pending(v.key, v.mod_revision);
+    any_key_with(prefix, keys, [&](std::string_view key, revision_t mod_revision) {
+      if (!stays(key)) drop(key, mod_revision, model_before(key), keys);
+      add_pending(key, mod_revision);
       return false;
     });
   // A later read view would take them for vectors of the new model.

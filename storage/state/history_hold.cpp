@@ -9,12 +9,12 @@ history_hold::history_hold(const state_machine& machine, revision_t held)
   keys_->hold(held_);
 }
 
-history_hold::~history_hold() {
-  keys_->release(held_);
+history_hold::history_hold(const history_hold& other) : keys_(other.keys_), held_(other.held_) {
+  keys_->hold(held_);
 }
 
-query_result history_hold::run(const query& q) const {
-  return run_query(*keys_, q, held_, held_);
+history_hold::~history_hold() {
+  keys_->release(held_);
 }
 
 } // namespace troupe::storage

@@ -15,12 +15,13 @@ class history_hold {
 public:
   /// Precondition: the machine can read this revision.
   history_hold(const state_machine& machine, revision_t held);
-  history_hold(const history_hold&) = delete;
+  /// Holds the same revision of the same state, even if its machine has another state by now.
+  history_hold(const history_hold& other);
   history_hold& operator=(const history_hold&) = delete;
   ~history_hold();
 
-  /// Reads keys at that revision, without counts, expiries or vectors.
-  query_result run(const query& q) const;
+  revision_t revision() const { return held_; }
+  const key_space& keys() const { return *keys_; }
 
 private:
   std::shared_ptr<key_space> keys_;

@@ -57,6 +57,7 @@ void key_ends::add(end_mark end, std::string_view key) {
   TROUPE_ASSERT(place != leases_.end(), "keys hang on leases that exist");
   ++place->second.keys;
   place->second.key_bytes += key.size();
+  note_new_keys(place->first, place->second);
 }
 
 void key_ends::remove(end_mark end, std::string_view key) {
@@ -66,6 +67,7 @@ void key_ends::remove(end_mark end, std::string_view key) {
     auto& of = leases_.at(end.lease());
     --of.keys;
     of.key_bytes -= key.size();
+    note_new_keys(end.lease(), of);
   }
   bytes_ -= end_charge + key.size();
   index_->keys.erase(place);
@@ -112,13 +114,47 @@ void key_ends::grant(lease_id id, std::int64_t ttl_ms, index_t entry, user_id ow
   const bool granted = leases_.emplace(id, lease{ttl_ms, entry, owner, shared}).second;
   TROUPE_ASSERT(granted, "the ids of leases are unique");
   bytes_ += lease_charge;
-  changes_.push_back({id, ttl_ms, owner});
+  changes_.push_back({id, ttl_ms, owner, shared});
 }
 
 void key_ends::set_owner(lease_id id, user_id owner) {
   auto& found = leases_.at(id);
   found.owner = owner;
-  changes_.push_back({id, found.ttl_ms, owner});
+  changes_.push_back(describe(id, found));
+}
+
+void key_ends::note_new_keys(lease_id id, lease& of) {
+  if (!std::exchange(of.has_new_keys, true)) with_new_keys_.push_back(id);
+}
+
+lease_change key_ends::describe(lease_id id, const lease& of) const {
+  lease_change now{id, of.ttl_ms, of.owner, of.shared, of.keys};
+  if (of.keys == 0) return now;
+  const auto& keys = index_->keys;
+  const auto first = keys.lower_bound(end_probe{end_mark::with(id), {}});
+  const auto next = leases_.upper_bound(id);
+  const auto end =
+      next == leases_.end() ? keys.end() : keys.lower_bound(end_probe{end_mark::with(next->first), {}});
+  now.first_key = first->key.view();
+  now.last_key = std::prev(end)->key.view();
+  return now;
+}
+
+std::vector<lease_change> key_ends::describe_all() const {
+  std::vector<lease_change> all;
+  all.reserve(leases_.size());
+  for (const auto& [id, one] : leases_)
+    all.push_back(describe(id, one));
+  return all;
+}
+
+std::vector<lease_change> key_ends::drain_changes() {
+  for (const auto id : with_new_keys_)
+    if (const auto found = leases_.find(id);
+        found != leases_.end() && std::exchange(found->second.has_new_keys, false))
+      changes_.emplace_back(describe(id, found->second)).only_keys_changed = true;
+  with_new_keys_.clear();
+  return std::exchange(changes_, {});
 }
 
 void key_ends::end(lease_id id) {

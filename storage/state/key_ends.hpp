@@ -20,11 +20,17 @@
 
 namespace troupe::storage {
 
-/// A lease that was granted, disowned or ended, for the leader, which counts the time since its last renewal.
+/// The new state of a lease, for the Raft actor. The leader counts the time since its last renewal, and every
+/// node answers renewals.
 struct lease_change {
   lease_id id;
   std::int64_t ttl_ms = 0; ///< 0: it has ended
   user_id owner = {};
+  bool shared = false; ///< as in grant_lease
+  std::size_t keys = 0;
+  std::string first_key = {}; ///< This and the next are empty if it has no keys.
+  std::string last_key = {};
+  bool only_keys_changed = false; ///< Otherwise it was granted, disowned or ended.
 };
 
 class key_ends {
@@ -36,6 +42,7 @@ public:
     bool shared = false; ///< as in grant_lease
     std::size_t keys = 0;
     std::size_t key_bytes = 0;
+    bool has_new_keys = false; ///< Its keys have changed since the last drain_changes().
 
     /// 0 stands for all users.
     bool belongs_to(user_id user) const { return !user || user == owner; }
@@ -75,7 +82,8 @@ public:
   /// Precondition: the lease exists.
   void set_owner(lease_id id, user_id owner);
   /// The changes since the last call.
-  std::vector<lease_change> drain_changes() { return std::exchange(changes_, {}); }
+  std::vector<lease_change> drain_changes();
+  std::vector<lease_change> describe_all() const;
 
   /// Memory for the ends and the leases, as state_machine::logical_bytes counts it.
   std::uint64_t bytes() const { return bytes_; }
@@ -83,9 +91,13 @@ public:
 private:
   struct index;
 
+  lease_change describe(lease_id id, const lease& of) const;
+  void note_new_keys(lease_id id, lease& of);
+
   std::unique_ptr<index> index_;
   lease_map leases_;
   std::vector<lease_change> changes_;
+  std::vector<lease_id> with_new_keys_;
   std::uint64_t bytes_ = 0;
 };
 

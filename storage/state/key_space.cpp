@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
 #include "storage/state/key_space_index.hpp"
+#include "storage/state/range_page.hpp"
 
 #include <algorithm>
 
@@ -66,32 +67,10 @@ end_mark key_space::end_at(std::string_view key, revision_t at) const {
 }
 
 query_result key_space::range(const range_query& q, revision_t at) const {
-  query_result answer{.code = query_outcome::ok, .revision = at, .compacted = compacted_, .items = {}};
-  std::size_t bytes = 0;
-  const std::size_t limit = std::max<std::size_t>(q.limit, 1);
-  auto add = [&](std::string_view key, const version* newest) {
-    auto* v = visible(newest, at);
-    if (!v) return true;
-    auto size = key.size() + (q.keys_only ? 0 : v->value.size());
-    if (answer.items.size() == limit || (!answer.items.empty() && bytes + size > q.bytes_max)) {
-      answer.more = true;
-      return false;
-    }
-    bytes += size;
-    answer.items.push_back(as_key_value(key, *v, !q.keys_only));
-    return true;
-  };
-  auto [first, last] = index_->range(q.start, q.end);
-  if (q.reverse) {
-    while (last != first) {
-      --last;
-      if (!add(last->key.view(), last->newest)) break;
-    }
-  } else {
-    for (; first != last; ++first)
-      if (!add(first->key.view(), first->newest)) break;
-  }
-  return answer;
+  range_page page{q, at, compacted_};
+  work_budget all;
+  page.advance(*this, all);
+  return page.take();
 }
 
 std::uint64_t key_space::count(std::string_view start, std::string_view end) const {

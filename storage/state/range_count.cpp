@@ -3,6 +3,7 @@
 #include "storage/state/key_counts.hpp"
 #include "storage/state/key_space.hpp"
 
+#include <algorithm>
 #include <limits>
 #include <utility>
 
@@ -23,6 +24,7 @@ range_count::range_count(const key_space& keys, std::string_view start, std::str
   if (now.slots == 0) return;
   const auto& log = keys.counts().log();
   total_ = now.existing;
+  slots_ = now.slots;
   next_change_ = log.first_after(at);
   changes_end_ = log.end();
   if (at < log.floor() || now.slots < changes_end_ - next_change_) begin_walk();
@@ -74,6 +76,20 @@ bool range_count::walk(const key_space& keys, std::size_t work) {
     return false;
   }
   return true;
+}
+
+std::optional<std::uint64_t> count_in_steps(const key_space& keys, key_span range, revision_t at,
+                                            std::optional<range_count>& begun, work_budget& step) {
+  if (!begun) {
+    step.spend(work::of_count);
+    if (at > keys.revision()) return keys.count(range.start, range.end);
+    begun.emplace(keys, range.start, range.end, at);
+  }
+  const auto allowed = std::max<work_t>(step.left() / work::of_visit, 2);
+  const auto visits = std::min(allowed, begun->visits_left());
+  step.spend(visits * work::of_visit);
+  if (!begun->advance(keys, static_cast<std::size_t>(allowed))) return std::nullopt;
+  return std::exchange(begun, std::nullopt)->total();
 }
 
 std::uint64_t count_at(const key_space& keys, std::string_view start, std::string_view end, revision_t at) {

@@ -4,10 +4,9 @@
 #include "base/deliberate_bug.hpp"
 #include "base/entry_archive.hpp"
 #include "command/codec.hpp"
-#include "command/counted_range.hpp"
 #include "command/limits.hpp"
 #include "storage/state/listings.hpp"
-#include "storage/state/operations/operations.hpp"
+#include "storage/state/range_page.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
 #include <algorithm>
@@ -93,8 +92,14 @@ std::optional<std::int64_t> state_machine::next_end_ms() const {
 const key_ends::lease_map& state_machine::leases() const {
   return parts_->keys->ends().leases();
 }
+std::vector<lease_change> state_machine::describe_leases() const {
+  return parts_->keys->ends().describe_all();
+}
 std::vector<lease_change> state_machine::drain_lease_changes() {
   return parts_->keys->ends().drain_changes();
+}
+bool state_machine::has_keys_within(lease_id id, const key_ranges& keys) const {
+  return parts_->keys->ends().keys_are_within(id, keys);
 }
 bool state_machine::may_use(lease_id id, const access_rights& rights) const {
   return parts_->may_use(id, rights);
@@ -131,8 +136,27 @@ bool state_machine::can_apply(const entry& e) const {
 }
 
 command_result state_machine::apply(const entry& e) {
+  work_budget all;
+  return apply_within(e, all).value();
+}
+
+work_t state_machine::work_of(std::string_view command, work_t enough) const {
+  const auto decoded = decode_command(command);
+  return decoded ? storage::work_of(*decoded, command.size(), *parts_, enough) : 0;
+}
+
+std::optional<command_result> state_machine::apply_within(const entry& e, work_budget& step) {
   TROUPE_ASSERT(e.index == parts_->index + 1, "entries are applied in order, each once");
   TROUPE_ASSERT(e.term >= parts_->term, "terms never go back in a log");
+  // Even decoding may be too much.
+  auto needed = static_cast<work_t>(e.cost()) * work::of_logged_byte;
+  if (needed > step.left()) return std::nullopt;
+  auto decoded =
+      e.kind == entry_kind::command ? decode_command(e.payload.view()) : result<command>{command{}};
+  if (decoded && step.left() != work::unlimited)
+    needed = storage::work_of(*decoded, e.cost(), *parts_, step.left());
+  if (needed > step.left()) return std::nullopt;
+  step.spend(needed);
   parts_->index = e.index;
   parts_->term = e.term;
   parts_->audit.clear();
@@ -140,8 +164,8 @@ command_result state_machine::apply(const entry& e) {
   parts_->sessions.expire(parts_->time_ms);
   parts_->idempotency.expire(parts_->time_ms);
   switch (e.kind) {
-  case entry_kind::noop: return {};
-  case entry_kind::command: return parts_->apply_command(e);
+  case entry_kind::noop: return command_result{};
+  case entry_kind::command: return parts_->apply_command(e, decoded);
   case entry_kind::membership: return parts_->apply_membership(e.payload.view());
   }
   TROUPE_ASSERT(false, "every kind of entry is handled");
@@ -177,10 +201,6 @@ void answer_lease_keys(const lease_keys_query& q, const key_space& keys, query_r
   if (auto* lease = keys.ends().find(q.lease)) answer.leases.push_back(status_of(q.lease, *lease));
 }
 
-std::uint64_t count_of(const key_space& keys, const range_query& q, revision_t at) {
-  return at == keys.revision() ? keys.count(q.start, q.end) : count_at(keys, q.start, q.end, at);
-}
-
 /// Says when the items end, or would have ended if they had not been written since.
 void add_ends(const key_space& keys, std::int64_t now_ms, query_result& answer) {
   if (!keys.had_ends()) return;
@@ -214,23 +234,20 @@ void add_vectors(const state_parts& state, const query& q, query_result& answer)
 
 } // namespace
 
+std::optional<query_result> refuse_revision(revision_t at, revision_t oldest, revision_t newest) {
+  if (at >= oldest && at <= newest) return std::nullopt;
+  return query_result{at > newest ? query_outcome::future : query_outcome::compacted, newest, oldest, {}};
+}
+
 query_result run_query(const key_space& keys, const query& q, revision_t oldest, revision_t newest,
                        user_id leases_of) {
   auto at = std::visit([](auto& one) { return one.at; }, q).value_or(newest);
-  query_result refused{.code = query_outcome::ok, .revision = newest, .compacted = oldest, .items = {}};
-  if (at > newest) {
-    refused.code = query_outcome::future;
-    return refused;
-  }
-  if (at < oldest) {
-    refused.code = query_outcome::compacted;
-    return refused;
-  }
+  if (auto refused = refuse_revision(at, oldest, newest)) return *std::move(refused);
   if (auto* range = std::get_if<range_query>(&q)) {
-    if (range->count == count_mode::only) return {.revision = at, .compacted = oldest, .items = {}};
-    auto answer = range->scans() ? answer_by_scan(keys, *range, at) : keys.range(*range, at);
-    answer.compacted = oldest;
-    return answer;
+    range_page page{*range, at, oldest};
+    work_budget all;
+    page.advance(keys, all);
+    return page.take();
   }
   if (const auto* directories = std::get_if<directory_query>(&q)) return list_directories(keys, *directories);
   if (const auto* versions = std::get_if<versions_query>(&q)) return list_versions(keys, *versions);
@@ -247,37 +264,21 @@ query_result run_query(const key_space& keys, const query& q, revision_t oldest,
   return answer;
 }
 
-std::optional<range_count> state_machine::begin_count(const query& q) const {
-  const auto* range = counted_range(q);
-  if (!range || !range->at || *range->at >= revision() || *range->at < compacted()) return std::nullopt;
-  return range_count{*parts_->keys, range->start, range->end, *range->at};
+void state_parts::complete(const query& q, std::int64_t now_ms, query_result& found) const {
+  found.changes_kept_after = std::min(keys->compacted(), found.compacted);
+  found.compacted_by_client = compacted_by_client;
+  if (asks_for_vectors(q)) add_vectors(*this, q, found);
+  // Each lookup would pass all newer versions of the key.
+  if (!std::holds_alternative<versions_query>(q)) add_ends(*keys, std::max(now_ms, time_ms), found);
+  const auto is_over = [](auto& end) { return !end.lease && end.left_ms == 0; };
+  if (deliberately(bug::expire_by_own_clock) && std::ranges::any_of(found.ends, is_over)) found.items.clear();
 }
 
-bool state_machine::advance(range_count& count, std::size_t work) const {
-  TROUPE_ASSERT(count.revision() >= compacted(), "a count ends when its revision is compacted");
-  return count.advance(*parts_->keys, work);
-}
-
-query_result state_machine::run(const query& q, std::int64_t now_ms, user_id leases_of,
-                                std::optional<std::uint64_t> counted) const {
+query_result state_machine::run(const query& q, std::int64_t now_ms, user_id leases_of) const {
   auto& keys = *parts_->keys;
   auto answer = run_query(keys, q, keys.oldest_readable(), keys.revision(), leases_of);
-  if (const auto* range = counted_range(q); range && answer.code == query_outcome::ok)
-    answer.count = counted ? *counted : count_of(keys, *range, answer.revision);
-  answer.changes_kept_after = keys.compacted();
-  answer.compacted_by_client = parts_->compacted_by_client;
-  if (asks_for_vectors(q)) add_vectors(*parts_, q, answer);
-  // Each lookup would pass all newer versions of the key.
-  if (!std::holds_alternative<versions_query>(q)) add_ends(keys, std::max(now_ms, parts_->time_ms), answer);
-  const auto is_over = [](auto& end) { return !end.lease && end.left_ms == 0; };
-  if (deliberately(bug::expire_by_own_clock) && std::ranges::any_of(answer.ends, is_over))
-    answer.items.clear();
+  parts_->complete(q, now_ms, answer);
   return answer;
-}
-
-command_result state_machine::read(transaction t, const access_rights& rights) const {
-  TROUPE_ASSERT(t.only_reads(), "only the log changes the state");
-  return run_transaction(*parts_, t, rights);
 }
 
 } // namespace troupe::storage

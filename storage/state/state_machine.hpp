@@ -20,7 +20,7 @@
 #include "command/query.hpp"
 #include "storage/state/change.hpp"
 #include "storage/state/key_ends.hpp"
-#include "storage/state/range_count.hpp"
+#include "storage/state/work.hpp"
 
 #include <cstdint>
 #include <map>
@@ -49,20 +49,18 @@ public:
   /// Applies the next entry. Precondition (asserted): can_apply(e), e.index is applied() + 1 and e.term is
   /// not below applied_term(). No-op and membership entries advance the index and return an empty result.
   command_result apply(const entry& e);
+  /// Applies the entry if the estimate of its work fits into the step, and spends that. Otherwise it returns
+  /// nothing, and the state is unchanged.
+  std::optional<command_result> apply_within(const entry& e, work_budget& step);
+  /// Estimates the work of an encoded command, as storage::work_of() does.
+  work_t work_of(std::string_view command, work_t enough) const;
 
-  /// Answers from the current state, or from an older revision down to compacted(). `now_ms`: log time, for
-  /// what is left of the time of keys. `leases_of`: as in access_rights. `counted`: the total of
-  /// begin_count(q); without it a count is made here, however long that takes.
-  query_result run(const query& q, std::int64_t now_ms = 0, user_id leases_of = {},
-                   std::optional<std::uint64_t> counted = {}) const;
-  /// Nothing unless the query counts at an older revision that can be read: only that may take long.
-  std::optional<range_count> begin_count(const query& q) const;
-  /// As range_count::advance. Precondition: this machine began the count, and its revision is not compacted.
-  bool advance(range_count& count, std::size_t work) const;
+  /// Answers from the current state, or from an older revision down to compacted(), however long that takes;
+  /// a long_read goes in steps. `now_ms`: log time, for what is left of the time of keys. `leases_of`: as in
+  /// access_rights.
+  query_result run(const query& q, std::int64_t now_ms = 0, user_id leases_of = {}) const;
   /// For a watcher that comes back from before compacted(). None: unknown.
   std::optional<write_bounds> compacted_writes(std::string_view start, std::string_view end) const;
-  /// Runs a transaction outside the log. Preconditions: it only reads (asserted), and `rights` allow it.
-  command_result read(transaction t, const access_rights& rights) const;
 
   index_t applied() const;
   term_t applied_term() const;
@@ -102,38 +100,45 @@ public:
   /// When the next key ends by itself, in log time; nothing if no key does. Leases do not count.
   std::optional<std::int64_t> next_end_ms() const;
   const std::map<lease_id, key_ends::lease>& leases() const;
-  /// The leases that were granted and ended since the last call.
+  /// Describes every lease.
+  std::vector<lease_change> describe_leases() const;
+  /// The leases that were granted, changed and ended since the last call.
   std::vector<lease_change> drain_lease_changes();
+  /// Whether all keys of the lease are among these.
+  bool has_keys_within(lease_id id, const key_ranges& keys) const;
   /// Whether the lease exists, and a caller may renew it and attach keys to it.
   bool may_use(lease_id id, const access_rights& rights) const;
 
   /// The largest leader time of any applied entry, in milliseconds; 0 before the first entry.
   std::int64_t leader_time_ms() const;
 
-  /// The changes after log index `after`: about `bytes_max` bytes, and at least those of one whole entry.
-  /// They come from a bounded feed that is not part of the replicated state and begins empty when the machine
-  /// is created or loaded (storage/state/change_feed.hpp). An `after` above applied() gives an empty batch
-  /// that is not `complete`. A `bytes_max` of 0 asks for the position alone: `upto` is applied(), and there
-  /// are no items.
-  change_batch changes_after(index_t after, std::size_t bytes_max) const;
+  /// The changes after a position in the log, up to so many, and at least one if there is one. They come from
+  /// a bounded feed that is not part of the replicated state and begins empty when the machine is created or
+  /// loaded (storage/state/change_feed.hpp). A position above applied() gives an empty batch that is not
+  /// `complete`. A `changes_max` of 0 asks for the position alone: `upto` is applied(), and there are no
+  /// items.
+  change_batch changes_after(feed_position after, std::size_t changes_max) const;
   /// The newest value of a key with its stored embedding.
   key_change current(std::string_view key) const;
   /// About `bytes_max` bytes of values, and at least one if there is one.
-  scanned_values scan(const prefix_scan& what, std::size_t bytes_max) const;
+  scanned_values scan(const key_ranges::range& keys, std::size_t bytes_max) const;
 
   /// Makes the changes after this revision readable for events_after(), which usually needs no work. Returns
   /// whether they are; if not, call again. Each call visits about `work` versions.
-  bool prepare_events(revision_t after, std::size_t work);
+  bool prepare_events(revision_t after, std::size_t work, watch_kind hub = {});
+  /// Whether more than so many changes may have come after this revision.
+  bool has_more_changes_than(std::size_t count, revision_t after) const;
   /// The changes after a revision, about `bytes_max` bytes, and at least those of one whole revision.
   /// Precondition: prepare_events(after) has returned true. Revisions that change none of `keys` are left
   /// out; null: all keys.
-  event_batch events_after(revision_t after, std::size_t bytes_max, const key_ranges* keys = nullptr);
+  event_batch events_after(revision_t after, std::size_t bytes_max, const key_ranges* keys = nullptr,
+                           watch_kind hub = {});
   /// False: revision() has deleted no key.
   bool newest_may_delete() const;
   /// Frees what prepare_events() has made.
-  void release_events();
+  void release_events(watch_kind hub = {});
   /// Keeps the changes after this revision, even if compaction allows to free them. None: nobody watches.
-  void keep_for_watchers(std::optional<revision_t> floor);
+  void keep_for_watchers(std::optional<revision_t> floor, watch_kind hub = {});
 
   const embedding_state& embedding() const;
   /// Every value up to this revision has been embedded, or recorded as not embeddable. Equal to revision() if

@@ -51,7 +51,7 @@ command_result state_parts::apply_membership(std::string_view payload) {
   return {};
 }
 
-command_result state_parts::apply_command(const entry& e) {
+command_result state_parts::apply_command(const entry& e, result<command>& decoded) {
   if (e.from.number != 0) {
     switch (proposers.note(e.from, index, time_ms, rules_of(*this))) {
     case proposal_verdict::fresh: break;
@@ -62,7 +62,6 @@ command_result state_parts::apply_command(const entry& e) {
     case proposal_verdict::full: return answer(outcome::sessions_full);
     }
   }
-  auto decoded = decode_command(e.payload.view());
   if (!decoded) {
     TROUPE_ASSERT(decoded.error().code != errc::foreign,
                   "what only a later version understands is not applied");

@@ -3,15 +3,13 @@
 #include "base/assert.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
-#include <absl/container/btree_set.h>
+#include <algorithm>
+#include <utility>
 
 namespace troupe::storage {
 
 namespace {
 
-/// Counted for each visited change, in bytes: a key that is overwritten many times adds only one item to a
-/// batch but takes time for every change.
-constexpr std::size_t record_cost = 16;
 /// Overhead of a waiting value, in addition to its key and value.
 constexpr std::size_t item_cost = 128;
 
@@ -34,14 +32,12 @@ key_change state_machine::current(std::string_view key) const {
   return parts_->current(key);
 }
 
-change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) const {
+change_batch state_machine::changes_after(feed_position after, std::size_t changes_max) const {
   change_batch batch;
   auto& feed = parts_->feed;
-  if (after < feed.floor() && bytes_max != 0) {
-    batch.behind = true;
-    return batch;
-  }
-  batch.upto = after;
+  batch.behind = after.index < feed.floor() && changes_max != 0;
+  batch.is_of_snapshot = batch.behind && after.index < feed.begin();
+  batch.upto = after.index;
   batch.revision = revision();
   batch.vector_revision = vector_revision();
   batch.pending = pending_vectors();
@@ -51,36 +47,36 @@ change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) 
   batch.access = access();
   batch.collections = collections();
   if (collections().has_models()) batch.by_model = parts_->embedding->vector_revision_by_model();
-  if (after > applied()) return batch;
-  if (bytes_max == 0) {
-    batch.upto = applied();
-    batch.complete = true;
-    return batch;
+  if (after.index > applied()) return batch;
+  batch.complete = true;
+  batch.upto = applied();
+  if (changes_max == 0 || batch.behind) return batch;
+  const auto first = feed.first_after(after.index) + static_cast<std::ptrdiff_t>(after.changes);
+  const auto end = std::cmp_less(changes_max, feed.end() - first)
+                       ? first + static_cast<std::ptrdiff_t>(changes_max)
+                       : feed.end();
+  std::vector<std::string_view> changed;
+  changed.reserve(static_cast<std::size_t>(end - first));
+  for (auto next = first; next != end; ++next)
+    changed.push_back(next->key.view());
+  std::ranges::sort(changed);
+  changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
+  batch.items.reserve(changed.size());
+  for (const auto key : changed)
+    batch.items.push_back(parts_->current(key));
+  if (end != feed.end()) {
+    batch.complete = false;
+    batch.upto = end->index - 1;
+    batch.changes_after_upto = static_cast<std::size_t>(end - feed.first_after(batch.upto));
   }
-  absl::btree_set<std::string_view> given;
-  std::size_t bytes = 0;
-  auto next = feed.first_after(after);
-  while (next != feed.end() && (batch.items.empty() || bytes < bytes_max)) {
-    for (batch.upto = next->index; next != feed.end() && next->index == batch.upto; ++next) {
-      batch.revision = next->revision;
-      bytes += record_cost;
-      if (!given.insert(next->key.view()).second) continue;
-      bytes += batch.items.emplace_back(parts_->current(next->key.view())).cost();
-    }
-  }
-  batch.complete = next == feed.end();
-  if (batch.complete) {
-    batch.upto = applied();
-    batch.revision = revision();
-  }
-  batch.dropped = feed.drops_between(after, batch.upto);
+  batch.dropped = feed.drops_between(after.index, batch.upto);
   return batch;
 }
 
-scanned_values state_machine::scan(const prefix_scan& what, std::size_t bytes_max) const {
+scanned_values state_machine::scan(const key_ranges::range& keys, std::size_t bytes_max) const {
   range_query page;
-  page.start = std::max(what.prefix, what.from);
-  page.end = prefix_end(what.prefix);
+  page.start = keys.start;
+  page.end = keys.end;
   page.keys_only = true;
   const auto found = parts_->keys->range(page, revision());
   scanned_values out;

@@ -4,6 +4,7 @@
 #include "storage/state/state_machine_parts.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::storage {
 
@@ -75,18 +76,26 @@ void state_parts::read_events(Record record, Record end, std::size_t bytes_max, 
   }
 }
 
-bool state_machine::prepare_events(revision_t after, std::size_t work) {
+bool state_machine::prepare_events(revision_t after, std::size_t work, watch_kind hub) {
   auto& p = *parts_;
+  auto& past = p.hubs.at(number_of(hub)).past;
   if (after >= p.feed.revision_floor() || after < p.keys->kept_from()) return true;
-  if (!p.past || after < p.past->begin())
-    p.past.emplace(after - std::min(after.value, look_back), p.feed.revision_floor());
-  else if (after >= p.past->end()) // the table is full, or further changes have left the feed
-    p.past.emplace(after, p.feed.revision_floor());
-  return p.past->advance(*p.keys, work) && after < p.past->end();
+  if (!past || after < past->begin())
+    past.emplace(after - std::min(after.value, look_back), p.feed.revision_floor());
+  else if (after >= past->end()) // the table is full, or further changes have left the feed
+    past.emplace(after, p.feed.revision_floor());
+  return past->advance(*p.keys, work) && after < past->end();
 }
 
-event_batch state_machine::events_after(revision_t after, std::size_t bytes_max, const key_ranges* keys) {
+bool state_machine::has_more_changes_than(std::size_t count, revision_t after) const {
+  const auto& feed = parts_->feed;
+  return after < feed.revision_floor() || std::cmp_greater(feed.end() - feed.first_after(after), count);
+}
+
+event_batch state_machine::events_after(revision_t after, std::size_t bytes_max, const key_ranges* keys,
+                                        watch_kind hub) {
   auto& p = *parts_;
+  const auto& past = p.hubs.at(number_of(hub)).past;
   event_batch batch;
   batch.newest = revision();
   batch.access = access();
@@ -96,14 +105,14 @@ event_batch state_machine::events_after(revision_t after, std::size_t bytes_max,
   if (batch.compacted || after >= batch.newest) return batch;
   const auto later = [](revision_t at, const auto& r) { return at < r.revision; };
   if (after < p.feed.revision_floor()) {
-    TROUPE_ASSERT(p.past && p.past->complete() && after >= p.past->begin() && after < p.past->end(),
+    TROUPE_ASSERT(past && past->complete() && after >= past->begin() && after < past->end(),
                   "events are prepared before they are read");
-    auto& records = p.past->records();
+    auto& records = past->records();
     p.read_events(std::upper_bound(records.begin(), records.end(), after, later), records.end(), bytes_max,
                   keys, batch);
     // The table has every change up to its end, even if the last revisions changed nothing that is kept.
     const bool all = records.empty() || batch.upto >= records.back().revision;
-    if (all) batch.upto = p.past->end();
+    if (all) batch.upto = past->end();
     return batch;
   }
   p.read_events(p.feed.first_after(after), p.feed.end(), bytes_max, keys, batch);
@@ -122,11 +131,14 @@ bool state_machine::newest_may_delete() const {
   return parts_->keys->newest_may_delete();
 }
 
-void state_machine::release_events() {
-  parts_->past.reset();
+void state_machine::release_events(watch_kind hub) {
+  parts_->hubs.at(number_of(hub)).past.reset();
 }
 
-void state_machine::keep_for_watchers(std::optional<revision_t> floor) {
+void state_machine::keep_for_watchers(std::optional<revision_t> floor, watch_kind hub) {
+  parts_->hubs.at(number_of(hub)).floor = floor;
+  for (const auto& other : parts_->hubs)
+    if (other.floor) floor = std::min(*other.floor, floor.value_or(*other.floor));
   parts_->keys->keep_for_watchers(floor);
 }
 

@@ -14,6 +14,8 @@
 #include "storage/state/state_machine.hpp"
 #include "storage/state/version_finder.hpp"
 
+#include <array>
+
 namespace troupe::storage {
 
 struct state_parts {
@@ -21,8 +23,13 @@ struct state_parts {
   std::shared_ptr<key_space> keys = std::make_shared<key_space>();
   std::shared_ptr<embedding_table> embedding = std::make_shared<embedding_table>();
   change_feed feed;
-  std::optional<past_changes> past; ///< for watchers of changes older than `feed`
-  version_finder versions;          ///< for watchers
+  /// What the state keeps for one watch hub.
+  struct hub_history {
+    std::optional<past_changes> past; ///< the changes that are older than `feed`
+    std::optional<revision_t> floor;  ///< as in state_machine::keep_for_watchers()
+  };
+  std::array<hub_history, watch_kinds> hubs;
+  version_finder versions; ///< for watchers
   proposal_table proposers;
   session_table sessions;
   idempotency_table idempotency;
@@ -42,8 +49,10 @@ struct state_parts {
   /// The form in which the state holds a value or vectors.
   blob kept(blob value) const { return values ? values->keep(std::move(value)) : std::move(value); }
 
-  command_result apply_command(const entry& e);
+  command_result apply_command(const entry& e, result<command>& decoded);
   command_result apply_membership(std::string_view payload);
+  /// Adds what the answer to a query has beside its keys: expiries, vectors and the facts of compaction.
+  void complete(const query& q, std::int64_t now_ms, query_result& found) const;
   /// The current state of the key.
   key_change current(std::string_view key) const;
 
@@ -77,6 +86,9 @@ private:
   command_result apply(const revoke_lease& revoke, const access_rights& rights);
   command_result apply(const expire_keys& due);
 };
+
+/// Returns the answer to a read at `at`, unless that revision lies between `oldest` and `newest`.
+std::optional<query_result> refuse_revision(revision_t at, revision_t oldest, revision_t newest);
 
 /// Answers a query from `keys` at revision `newest`, or at the query's revision if that is between `oldest`
 /// and `newest`.

@@ -12,22 +12,6 @@ namespace troupe::storage {
 
 namespace {
 
-/// Which of several refusals wins. An apply rule: logs of every release must replay to the same outcomes.
-enum class refusal_rank { none, value, target, size };
-
-refusal_rank rank_of(outcome why) {
-  switch (why) {
-  case outcome::applied: return refusal_rank::none;
-  case outcome::result_too_large:
-  case outcome::scan_too_large:
-  case outcome::range_too_large: return refusal_rank::size;
-  case outcome::key_absent:
-  case outcome::lease_unknown:
-  case outcome::lease_full: return refusal_rank::target;
-  default: return refusal_rank::value;
-  }
-}
-
 /// When a key expires that is written now.
 end_mark expiry_mark(const state_parts& state, std::string_view key, const key_end& expiry) {
   switch (expiry.when) {
@@ -52,10 +36,10 @@ bool replaces_vectors(const state_parts& state, const put_embedding_operation& o
          op.outcome == embedding_outcome::embedded && valid_vectors(op.vectors.view(), model.dimension);
 }
 
-/// Whether a new value of the key inherits the vectors of the former one, if that has any. An earlier
-/// operation of the transaction may still store them.
+/// Whether a new value of the key inherits the vectors of the former one, if that has any. With
+/// `may_get_vectors`, an earlier operation of the transaction may still store them.
 bool inherits_vectors(const state_parts& state, std::string_view key, const blob& value, media_type type,
-                      bool asked, std::size_t& bytes_left) {
+                      bool asked, bool may_get_vectors, std::size_t& bytes_left) {
   const auto& table = *state.embedding;
   if (!table.keeps_vectors() || state.level < levels::kept_vectors) return false;
   if (!table.model_of(key).nodes_make_vectors()) return asked;
@@ -64,6 +48,10 @@ bool inherits_vectors(const state_parts& state, std::string_view key, const blob
   const auto bytes = before->value.size() + value.size();
   if (bytes > bytes_left) return false;
   bytes_left -= bytes;
+  // The comparison is charged even if it is skipped, because which values have vectors may differ between
+  // nodes for a while, and what is left decides about later values.
+  const auto* committed = state.keys->find_committed(key);
+  if (!may_get_vectors && !(committed && table.find(key, committed->mod_revision))) return false;
   if (type != media_type::json) return before->value == value;
   std::span<const std::string> fields;
   if (const auto* in = table.collections().of_key(key)) fields = in->settings.embedded_fields;
@@ -81,8 +69,8 @@ bool is_worth_inheriting(const embedding_table& table, std::string_view key, rev
 
 write_transaction::write_transaction(state_parts& state, const transaction& t, const access_rights& rights,
                                      scan_budget budget)
-    : state_(state), keys_(*state.keys), rights_(rights), rich_(t.is_rich()), keeps_order_(t.keep_order),
-      budget_(budget) {}
+    : transaction_limits(t.is_rich(), state.level, budget), state_(state), keys_(*state.keys),
+      rights_(rights), keeps_order_(t.keep_order) {}
 
 bool write_transaction::put_alone(state_parts& state, put_operation& op) {
   auto& keys = *state.keys;
@@ -90,27 +78,13 @@ bool write_transaction::put_alone(state_parts& state, put_operation& op) {
   const auto replaced = before ? before->mod_revision : revision_t{};
   auto comparable_bytes = limits::compared_text_bytes_max;
   const bool inherits =
-      before && inherits_vectors(state, op.key, op.value, op.type, op.keep_vector, comparable_bytes);
+      before && inherits_vectors(state, op.key, op.value, op.type, op.keep_vector, false, comparable_bytes);
   const bool created =
       keys.put(op.key, state.kept(std::move(op.value)), op.type, expiry_mark(state, op.key, op.end));
   keys.commit();
   publish(state, {inherits ? side_effect::kind::inheriting_put : side_effect::kind::put, op.key, replaced,
                   keys.revision()});
   return created;
-}
-
-std::optional<key_value> write_transaction::value_for_result(std::string_view key, const version* v,
-                                                             bool with_value) {
-  if (!v) return std::nullopt;
-  result_bytes_ += key.size() + (with_value ? v->value.size() : 0) + (rich_ ? limits::result_item_charge : 0);
-  if (results_too_large()) {
-    if (rich_) refuse(outcome::result_too_large);
-    return std::nullopt;
-  }
-  auto value = as_key_value(key, *v, with_value);
-  // Results are remembered, so they are part of the replicated state.
-  if (state_.level < levels::rich_transactions) value.lease = {};
-  return value;
 }
 
 /// The first call for a lease must come before this transaction changes its keys.
@@ -169,7 +143,8 @@ void write_transaction::record(side_effect::kind what, std::string_view key, rev
 
 bool write_transaction::put(std::string_view key, blob value, media_type type, const key_end& expiry,
                             bool keep_vector) {
-  const bool inherits = inherits_vectors(state_, key, value, type, keep_vector, comparable_bytes_);
+  const bool inherits =
+      inherits_vectors(state_, key, value, type, keep_vector, stores_vectors_, comparable_bytes_);
   record(inherits ? side_effect::kind::inheriting_put : side_effect::kind::put, key, before_write(key));
   return keys_.put(key, state_.kept(std::move(value)), type, expiry_mark(state_, key, expiry));
 }
@@ -188,8 +163,8 @@ bool write_transaction::erase(std::string_view key) {
 
 std::size_t write_transaction::erase_range(std::string_view start, std::string_view end,
                                            std::vector<key_value>* previous) {
-  if (rich_ && !budget_.spend_range()) return 0;
-  if ((!rich_ && ranges_left_-- == 0) || !keys_.fits(start, end, deletable_keys_, deletable_bytes_)) {
+  if (is_rich() && !budget().spend_range()) return 0;
+  if ((!is_rich() && ranges_left_-- == 0) || !keys_.fits(start, end, deletable_keys_, deletable_bytes_)) {
     refuse(outcome::range_too_large);
     return 0;
   }
@@ -224,16 +199,9 @@ bool write_transaction::put_embedding(put_embedding_operation& op) {
   // be newer than its index (storage/snapshots/read_view.hpp), while a search index that follows the log does
   // not have them yet.
   op.mod_revision = about;
+  stores_vectors_ = true;
   journal_.push_back({side_effect::kind::embedding, op.key, {}, wrote_ ? writing() : keys_.revision(), &op});
   return op.outcome != embedding_outcome::embedded || valid_vectors(op.vectors.view(), model.dimension);
-}
-
-void write_transaction::refuse(outcome why) {
-  if (rank_of(why) > rank_of(refusal_)) refusal_ = why;
-}
-
-bool write_transaction::is_decided() const {
-  return rank_of(refusal_) == refusal_rank::size || budget_.exceeded();
 }
 
 void write_transaction::publish(state_parts& state, const side_effect& effect) {
@@ -271,14 +239,13 @@ void write_transaction::note_order() {
 }
 
 outcome write_transaction::finish() {
-  if (budget_.exceeded()) refuse(outcome::scan_too_large);
-  if (refusal_ != outcome::applied) {
+  if (const auto code = verdict(); code != outcome::applied) {
     std::vector<std::string_view> written;
     written.reserve(journal_.size());
     for (const auto& effect : journal_)
       written.push_back(effect.key);
     keys_.rollback(written);
-    return refusal_;
+    return code;
   }
   if (keeps_order_ && journal_.size() > 1) note_order();
   if (wrote_) keys_.commit();

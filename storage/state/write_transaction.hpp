@@ -11,7 +11,7 @@
 #include "command/outcome.hpp"
 #include "storage/state/access_table.hpp"
 #include "storage/state/key_space.hpp"
-#include "storage/state/range_scan.hpp"
+#include "storage/state/transaction_limits.hpp"
 
 #include <forward_list>
 #include <map>
@@ -25,7 +25,7 @@ namespace troupe::storage {
 struct state_parts;
 
 /// The keys and operations that it is given must stay valid until finish().
-class write_transaction {
+class write_transaction : public transaction_limits {
 public:
   /// `budget`: what the compares of `t` have left.
   write_transaction(state_parts& state, const transaction& t, const access_rights& rights,
@@ -41,16 +41,10 @@ public:
   const key_space& keys() const { return keys_; }
   /// The revision that the writes get.
   revision_t writing() const { return keys_.revision() + 1; }
-  /// The transaction is refused when it is exceeded.
-  scan_budget& budget() { return budget_; }
   /// Whether the result of an operation has to be a hidden_result.
   bool hides(const key_footprint& f) const {
-    return rich_ && rights_.user && !f.reads && !rights_.read.contains(f.keys.start);
+    return is_rich() && rights_.user && !f.reads && !rights_.read.contains(f.keys.start);
   }
-  /// The value for a result; nothing if `v` is null, or if the results are too large by now. That refuses a
-  /// rich transaction.
-  std::optional<key_value> value_for_result(std::string_view key, const version* v, bool with_value = true);
-  bool results_too_large() const { return result_bytes_ > limits::result_bytes_max; }
 
   /// Refuses unless the key exists.
   bool require(std::string_view key);
@@ -69,10 +63,6 @@ public:
   /// Returns put_embedding_result::accepted.
   bool put_embedding(put_embedding_operation& op);
 
-  /// finish() will roll back. The remaining operations still run unless is_decided(), because of several
-  /// refusals the one of the highest rank wins, and the first only among equals.
-  void refuse(outcome why);
-  bool is_decided() const;
   /// Commits and returns outcome::applied, or rolls back and returns the refusal.
   outcome finish();
   /// For the audit log: the first ranges in which keys were deleted; empty if there were none.
@@ -113,9 +103,7 @@ private:
   state_parts& state_;
   key_space& keys_;
   const access_rights& rights_;
-  const bool rich_;
   const bool keeps_order_;
-  scan_budget budget_;
   std::vector<side_effect> journal_;
   std::forward_list<std::string> erased_keys_; ///< of ranges, for the journal
   std::size_t erased_ranges_ = 0;              ///< that had keys
@@ -123,14 +111,13 @@ private:
   std::vector<std::string> warnings_;
   bool wrote_ = false;
   bool foreign_lease_ = false;
-  outcome refusal_ = outcome::applied;
+  bool stores_vectors_ = false;
 
   // Limits count the keys as they were before the transaction: its own deletes make no room.
   std::map<lease_id, lease_use> leases_;                  ///< what they had then, and what admit() has added
   std::size_t ranges_left_ = limits::range_deletions_max; ///< unless it is rich
   std::size_t deletable_keys_ = limits::deleted_range_keys_max;
   std::size_t deletable_bytes_ = limits::deleted_range_bytes_max;
-  std::size_t result_bytes_ = 0;
   std::size_t comparable_bytes_ = limits::compared_text_bytes_max;
 };
 

@@ -15,20 +15,22 @@ namespace {
 /// Notes what happens: "a" begins, "a!" begins as a slow search, "a+" gets a turn and "a-" is refused one.
 class index_gate_test : public testing::Test {
 protected:
-  void search(const std::string& name) {
+  using part_set = index_gate::part_set;
+
+  void search(const std::string& name, const part_set& parts = part_set::all()) {
     const auto begin = [this, name](index_gate::reader reader, bool is_slow) {
       readers[name] = reader;
       note(name + (is_slow ? "!" : ""));
       return true;
     };
     gate.add_search({begin, [this, name] { return !unwanted.contains(name); },
-                     [this, name] { note(name + " expires"); }});
+                     [this, name] { note(name + " expires"); }, [parts] { return parts; }});
   }
   void save(const std::string& name) {
     readers[name] = gate.add_saver([this, name] { return !unwanted.contains(name); });
   }
-  void change() {
-    gate.change([this] { note("change"); });
+  void change(const part_set& parts = part_set::all()) {
+    gate.change([this] { note("change"); }, [parts] { return parts; });
   }
   void next_turn(const std::string& name) {
     gate.next_turn(readers.at(name), [this, name](bool goes_on) { note(name + (goes_on ? "+" : "-")); });
@@ -83,6 +85,18 @@ TEST_F(index_gate_test, a_change_waits_for_the_slow_searches_before_it_and_for_n
   change();
   next_turn("later");
   EXPECT_EQ(happened(), "later+") << "steady changes do not starve it";
+}
+
+TEST_F(index_gate_test, a_change_waits_only_for_the_searches_of_its_own_collection) {
+  search("slow", part_set{"books/"});
+  next_turn("slow");
+  change(part_set{"books/"});
+  EXPECT_EQ(happened(), "slow slow+");
+  change(part_set{"shop/"});
+  search("elsewhere", part_set{"shop/"});
+  EXPECT_EQ(happened(), "change elsewhere");
+  end("slow");
+  EXPECT_EQ(happened(), "change");
 }
 
 TEST_F(index_gate_test, a_search_passes_a_change_with_a_bounded_number_of_turns) {

@@ -21,7 +21,6 @@ protected:
     options.threads = 16;
     options.own_threads = true;
     options.turns = {5'000, 20'000, 1'000};
-    options.pull_bytes = SIZE_MAX;
     options.files = &real_file_system();
     options.text_file = directory / "text.index";
     write_all("first");
@@ -105,6 +104,27 @@ TEST_F(indexer_threads, each_search_sees_one_fresh_revision_while_the_index_chan
   start();
   ask(words("last"));
   expect_one_revision(entries);
+}
+
+TEST_F(indexer_threads, a_collection_is_searched_while_another_changes_and_both_are_saved) {
+  const auto apply = [this](const command& c) {
+    caf::anon_send(storage, apply_batch{{entry_of(++entries, encode_command(c))}});
+  };
+  apply({{}, {}, raise_feature_level{feature_level_newest}});
+  apply({{}, {}, collection_change{"busy", {{.prefix = "k"}}}});
+  apply({{}, {}, collection_change{"quiet", {{.prefix = "q"}}}});
+  for (int i = 0; i < 100; ++i)
+    apply(putting_text("q" + std::to_string(i), "running common"));
+  start();
+  auto elsewhere = words("runs");
+  elsewhere.collection = "quiet";
+  for (int round = 0; round < 20; ++round) {
+    write_all("running" + std::to_string(round), 1'000);
+    ask(elsewhere, 10);
+    pass(100'000);
+    for (int i = 0; i < 10; ++i)
+      ASSERT_EQ(std::get<search_result>(next_answer()).total, 100U);
+  }
 }
 
 TEST_F(indexer_threads, a_search_ends_at_its_deadline_between_two_turns) {

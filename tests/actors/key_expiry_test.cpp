@@ -1,7 +1,6 @@
 // Ends of keys and renewals of leases, on leaders and followers whose cores exchange messages in memory.
 
-#include "actors/raft/leases/key_expiry.hpp"
-#include "actors/raft/leases/lease_reads.hpp"
+#include "actors/raft/leases/lease_parts.hpp"
 #include "command/codec.hpp"
 #include "tests/actors/raft_group.hpp"
 
@@ -22,14 +21,16 @@ protected:
     }
     group_node& node;
     client_reads reads{node.ctx};
-    key_expiry expiry{node.ctx, reads};
-    lease_reads leases{node.ctx, reads, expiry};
+    lease_parts all{node.ctx, reads};
+    key_expiry& expiry = all.expiry;
+    lease_renewals& renewals = all.renewals;
+    lease_reads& leases = all.time_reads;
   };
 
   void elect(part& leader) {
     group.elect(leader.node.ctx.options.self.name);
     for (auto* p : {&n1, &n2})
-      p->expiry.leader_changed();
+      p->all.leader_changed();
   }
   void know_leases(part& leader, std::vector<storage::lease_change> all) {
     EXPECT_EQ(leader.node.out.drain<leases_request>().size(), 1u);
@@ -44,7 +45,7 @@ protected:
     }
   }
   static void renew(part& p, std::uint64_t id, std::vector<lease_id> ids, std::uint32_t timeout_ms = 5'000) {
-    p.expiry.accept({id, timeout_ms, renew_leases_request{ids}}, {ids}, {});
+    p.renewals.accept({id, timeout_ms, renew_leases_request{ids}}, {ids}, {});
   }
   /// The entries that removed keys, as this node applied them.
   static std::vector<expire_keys> expired(part& p) {
@@ -145,7 +146,7 @@ TEST_F(key_expiry_test, a_leader_that_was_cut_off_confirms_nothing) {
   EXPECT_TRUE(n1.node.out.drain<query_batch>().empty());
   for (std::int64_t ms = 100; ms <= 700; ms += 100) {
     n1.node.ctx.now_ms = ms;
-    n1.expiry.submit_waiting_and_refuse_overdue();
+    n1.renewals.submit_waiting_and_refuse_overdue();
   }
   EXPECT_TRUE(n1.node.refusal_of(5));
 }
@@ -156,11 +157,11 @@ TEST_F(key_expiry_test, a_follower_asks_the_leader_and_its_own_state) {
   renew(n1, 5, {a});
   auto sent = n1.node.out.drain<forward_renewal>("n2");
   ASSERT_EQ(sent.size(), 1u);
-  n2.expiry.accept_forwarded(node_id{"n1"}, sent[0]);
+  n2.renewals.accept_forwarded(node_id{"n1"}, sent[0]);
   group.settle();
   auto counted = n2.node.out.drain<renewal_counted>("n1");
   ASSERT_EQ(counted.size(), 1u);
-  n1.expiry.leader_answered(counted[0]);
+  n1.renewals.leader_answered(counted[0]);
   auto asked = n1.node.out.drain<query_batch>();
   ASSERT_EQ(asked.size(), 1u);
   EXPECT_EQ(asked[0].index, counted[0].index);
@@ -168,8 +169,54 @@ TEST_F(key_expiry_test, a_follower_asks_the_leader_and_its_own_state) {
   renew(n1, 6, {a});
   counted[0].process = incarnation_t{99};
   counted[0].number = n1.node.out.drain<forward_renewal>("n2").at(0).number;
-  n1.expiry.leader_answered(counted[0]);
+  n1.renewals.leader_answered(counted[0]);
   EXPECT_TRUE(n1.node.out.drain<query_batch>().empty());
+}
+
+/// n1 leads and has the lease `a` for 300 ms. Its storage actor is busy, and applies nothing.
+class renewal_beside_a_backlog : public key_expiry_test {
+protected:
+  void SetUp() override {
+    elect(n1);
+    tick_to(n1, 1'000);
+    know_leases(n1, {{a, 300}});
+    notice.facts = n1.node.ctx.facts;
+    notice.all_leases = {{a, 300}};
+    n1.renewals.applied(notice);
+    n1.node.on_output = [this](raft::output& out) {
+      if (!out.apply.empty()) n1.renewals.applying(out.apply);
+      n1.reads.process(out);
+    };
+  }
+  void commit(const command& c) {
+    serial_proposer{n1.node.ctx}.propose(c);
+    group.settle();
+  }
+
+  applied_notice notice;
+};
+
+TEST_F(renewal_beside_a_backlog, is_answered_without_the_storage_actor) {
+  commit(putting("elsewhere", "v"));
+  renew(n1, 5, {a});
+  EXPECT_FALSE(n1.node.answer_to(5)) << "a majority has yet to confirm the leader";
+  group.settle();
+  EXPECT_EQ(std::get<query_result>(n1.node.answer_to(5).value().body).leases.at(0).id, a);
+  EXPECT_TRUE(n1.node.out.drain<query_batch>().empty());
+}
+
+TEST_F(renewal_beside_a_backlog, keeps_its_lease_while_it_waits_for_an_entry_that_could_affect_it) {
+  commit({{}, {}, access_change{access_role{"shop", {"shop/"}, {"shop/"}}}});
+  renew(n1, 5, {a});
+  for (std::int64_t ms = 1'050; ms <= 3'000; ms += 50) {
+    tick_to(n1, ms);
+    n1.renewals.submit_waiting_and_refuse_overdue();
+  }
+  EXPECT_FALSE(n1.node.answer_to(5));
+  EXPECT_TRUE(expired(n1).empty());
+  notice.facts.applied = n1.node.ctx.facts.applied = n1.node.ctx.core->commit();
+  n1.all.applied(notice);
+  EXPECT_EQ(std::get<query_result>(n1.node.answer_to(5).value().body).leases.size(), 1U);
 }
 
 /// n1 is a follower, n2 leads and has the lease `a` for 100 ms.
@@ -186,16 +233,16 @@ protected:
     p.node.ctx.facts.applied = std::max(p.node.ctx.facts.applied, entry);
   }
   void renew_at_follower(std::uint64_t id, caller_id author) {
-    n1.expiry.accept({id, 5'000, renew_leases_request{{a}}, {author}}, {{a}}, {});
+    n1.renewals.accept({id, 5'000, renew_leases_request{{a}}, {author}}, {{a}}, {});
     exchange_messages();
   }
   void exchange_messages() {
-    n1.expiry.submit_waiting_and_refuse_overdue();
+    n1.renewals.submit_waiting_and_refuse_overdue();
     for (auto& sent : n1.node.out.drain<forward_renewal>("n2"))
-      n2.expiry.accept_forwarded(node_id{"n1"}, sent);
+      n2.renewals.accept_forwarded(node_id{"n1"}, sent);
     group.settle();
     for (auto& answer : n2.node.out.drain<renewal_counted>("n1"))
-      n1.expiry.leader_answered(answer);
+      n1.renewals.leader_answered(answer);
   }
 
   const token_hash token{{1, 2, 3, 4}};
@@ -242,14 +289,14 @@ TEST_F(renewal_with_token, the_answer_for_former_rights_confirms_nothing) {
   change({put_user{"ada", std::vector<std::string>{"shop"}}});
   change({add_token{token, "ada", "t", 0, 100}});
   change({reset_administrator{{other, "admin", "t", 0, 100}}});
-  n1.expiry.accept({5, 5'000, renew_leases_request{{a}}, {token.id()}}, {{a}}, {});
-  n2.expiry.accept_forwarded(node_id{"n1"}, n1.node.out.drain<forward_renewal>("n2").at(0));
+  n1.renewals.accept({5, 5'000, renew_leases_request{{a}}, {token.id()}}, {{a}}, {});
+  n2.renewals.accept_forwarded(node_id{"n1"}, n1.node.out.drain<forward_renewal>("n2").at(0));
   group.settle();
   const auto without_the_lease = n2.node.out.drain<renewal_counted>("n1").at(0);
   change({put_user{"ada", std::vector<std::string>{"admin"}}});
-  n1.expiry.leader_lost();
-  n1.expiry.submit_waiting_and_refuse_overdue();
-  n1.expiry.leader_answered(without_the_lease);
+  n1.renewals.leader_lost();
+  n1.renewals.submit_waiting_and_refuse_overdue();
+  n1.renewals.leader_answered(without_the_lease);
   EXPECT_TRUE(n1.node.out.drain<query_batch>().empty());
   exchange_messages();
   EXPECT_EQ(n1.node.out.drain<query_batch>().size(), 1u);
@@ -259,7 +306,7 @@ TEST_F(renewal_with_token, below_level_8_the_leader_relies_on_the_follower) {
   learn_of(n1, token, index_t{1});
   learn_of(n2, token, index_t{1});
   n2.node.ctx.level = 7;
-  n2.expiry.accept_forwarded(node_id{"n1"}, {incarnation_t{1}, 1, {a}}); // as level 7 carries it
+  n2.renewals.accept_forwarded(node_id{"n1"}, {incarnation_t{1}, 1, {a}}); // as level 7 carries it
   group.settle();
   EXPECT_FALSE(n2.node.out.drain<renewal_counted>("n1").at(0).rights_differ);
 }
@@ -269,7 +316,7 @@ TEST_F(key_expiry_test, a_renewal_goes_to_the_next_leader) {
   renew(n1, 5, {a});
   EXPECT_EQ(n1.node.out.drain<forward_renewal>("n2").size(), 1u);
   elect(n1);
-  n1.expiry.submit_waiting_and_refuse_overdue();
+  n1.renewals.submit_waiting_and_refuse_overdue();
   group.settle();
   EXPECT_EQ(n1.node.out.drain<query_batch>().size(), 1u);
 }
@@ -321,8 +368,8 @@ TEST_F(key_expiry_test, an_idle_leader_writes_the_time_to_the_log_while_a_key_wa
 TEST_F(key_expiry_test, a_renewal_is_sent_again_when_the_connection_to_the_leader_was_lost) {
   elect(n2);
   renew(n1, 5, {a});
-  n1.expiry.leader_lost();
-  n1.expiry.submit_waiting_and_refuse_overdue();
+  n1.renewals.leader_lost();
+  n1.renewals.submit_waiting_and_refuse_overdue();
   EXPECT_EQ(n1.node.out.drain<forward_renewal>("n2").size(), 2u);
 }
 
@@ -331,7 +378,7 @@ TEST_F(key_expiry_test, renewals_name_at_least_one_lease_and_not_too_many) {
   renew(n1, 1, {});
   EXPECT_TRUE(n1.node.refusal_of(1));
   for (std::uint64_t i = 0; i < 100; ++i)
-    renew(n1, 100 + i, std::vector(key_expiry::renewed_leases_max / 100, a));
+    renew(n1, 100 + i, std::vector(lease_renewals::renewed_leases_max / 100, a));
   renew(n1, 2, {a});
   EXPECT_TRUE(n1.node.refusal_of(2));
   group.settle();

@@ -62,6 +62,68 @@ TEST_F(raft_writes_test, the_leader_proposes_and_answers_when_it_applies) {
   EXPECT_TRUE(is_applied(7));
 }
 
+TEST_F(raft_writes_test, a_small_put_waits_for_one_costly_write_and_not_for_all) {
+  group.elect("n1");
+  n1.applied.clear();
+  accept_patches(32);
+  writes.estimated({std::vector(31, n1.ctx.options.write_work.window)});
+  accept(100);
+  group.settle();
+  ASSERT_EQ(n1.applied.size(), 2U);
+  EXPECT_EQ(n1.applied[1].payload, encode_command(putting("k", "v")));
+  for (std::uint64_t id = 1; id <= 32; ++id) {
+    EXPECT_FALSE(is_applied(id)) << "they go in their order, one at a time";
+    apply();
+    EXPECT_TRUE(is_applied(id));
+  }
+}
+
+TEST_F(raft_writes_test, patches_of_small_values_go_on_together_when_their_work_is_known) {
+  group.elect("n1");
+  n1.applied.clear();
+  accept_patches(10);
+  ASSERT_EQ(n1.out.drain<work_request>().size(), 1U);
+  writes.estimated({{storage::work::of_write}});
+  const auto rest = n1.out.drain<work_request>().at(0).commands.size();
+  writes.estimated({std::vector(rest, storage::work::of_write)});
+  group.settle();
+  EXPECT_EQ(n1.applied.size(), 10U);
+}
+
+TEST_F(raft_writes_test, a_costly_write_whose_time_ends_in_the_queue_was_certainly_not_applied) {
+  group.elect("n1");
+  accept_patches(2);
+  time_is(1);
+  time_is(5'001);
+  EXPECT_EQ(n1.refusal_of(1), refusal_kind::outcome_unknown);
+  EXPECT_EQ(n1.refusal_of(2), refusal_kind::overloaded);
+}
+
+TEST_F(raft_writes_test, only_the_bulk_writes_of_congested_keys_wait_for_the_indexer) {
+  group.elect("n1");
+  const auto accept_bulk = [this](std::uint64_t id, const std::string& prefix) {
+    transaction bulk;
+    for (std::size_t i = 0; i < paced_answers::bulk_operations; ++i)
+      bulk.success.push_back(storage::testing::put_of(prefix + std::to_string(i), "v"));
+    accept({id, 60'000, write_request{encode_command(command_of(bulk))}});
+    apply();
+  };
+  writes.paced().congestion_changed(key_ranges{{"k"}});
+  accept(1);
+  accept_bulk(2, "elsewhere");
+  accept_bulk(3, "k");
+  EXPECT_TRUE(is_applied(1) && is_applied(2));
+  EXPECT_FALSE(n1.answer_to(3));
+  writes.paced().congestion_changed({});
+  EXPECT_TRUE(is_applied(3));
+
+  writes.paced().congestion_changed(key_ranges{{"k"}});
+  accept_bulk(4, "k");
+  time_is(1);
+  time_is(1 + paced_answers::wait_ms_max);
+  EXPECT_TRUE(is_applied(4)) << "an indexer that stands still fails no write";
+}
+
 TEST_F(raft_writes_test, writes_of_one_turn_become_entries_in_their_order) {
   group.elect("n1");
   n1.applied.clear();

@@ -1,6 +1,7 @@
 // The storage actor: whose results it reports, which reads wait and for what, read views and their leases.
 
 #include "actors/messages/raft_messages.hpp"
+#include "actors/side_worker_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "storage/snapshots/snapshot_loader.hpp"
 #include "storage/snapshots/state_hash.hpp"
@@ -17,7 +18,9 @@ protected:
   void SetUp() override {
     storage_options o;
     o.incarnation = mine;
-    o.count_work = 3;
+    o.read_work = 3 * storage::work::of_visit;
+    o.apply_work = 1'000 * storage::work::of_write;
+    o.side_worker = s.spawn(side_worker_behavior);
     o.read_view_lease_ms = 1'000;
     o.supervisor = supervisor.as<supervisor_actor>();
     actor = s.spawn(storage_behavior, machine, o);
@@ -111,7 +114,7 @@ TEST_F(storage_actor_test, writes_and_short_counts_pass_a_long_count) {
   EXPECT_EQ(counts, (std::vector<std::uint64_t>{101, 99, 10}));
 }
 
-TEST_F(storage_actor_test, a_count_ends_when_its_revision_is_compacted) {
+TEST_F(storage_actor_test, a_count_that_has_begun_outlasts_a_compaction) {
   put_many(1, 100);
   ask_count(10);
   ask_count(50);
@@ -119,8 +122,41 @@ TEST_F(storage_actor_test, a_count_ends_when_its_revision_is_compacted) {
   compaction.payload = encode_command({{}, {}, compact_history{revision_t{50}}});
   apply({compaction});
   const auto both = answers();
-  EXPECT_EQ(std::get<query_result>(both.at(0).body).code, query_outcome::compacted);
-  EXPECT_EQ(std::get<query_result>(both.at(1).body).count, 50u);
+  ASSERT_EQ(both.size(), 2u);
+  for (const auto& one : both)
+    EXPECT_EQ(std::get<query_result>(one.body).count, one.id);
+}
+
+TEST_F(storage_actor_test, a_read_passes_a_long_batch_of_entries) {
+  std::vector<entry> batch;
+  for (std::uint64_t i = 1; i <= 3'000; ++i)
+    batch.push_back(put_entry(i, "k", std::to_string(i)));
+  raft.tell(actor, apply_batch{std::move(batch)});
+  read(7, "k", 0);
+  EXPECT_LE(std::stoi(value_in(answers().at(0)).value()), 1'000);
+  EXPECT_EQ(raft.last<applied_notice>().facts.applied, index_t{3'000});
+}
+
+TEST_F(storage_actor_test, a_costly_entry_is_applied_aside_and_no_read_sees_half_of_it) {
+  const probe aside{s};
+  storage_options o;
+  o.apply_work = 10 * storage::work::of_write;
+  o.side_worker = aside.as<side_worker_actor>();
+  machine = std::make_shared<storage::state_machine>();
+  actor = s.spawn(storage_behavior, machine, o);
+  transaction bulk;
+  for (int i = 0; i < 100; ++i)
+    bulk.success.push_back(storage::testing::put_of("k" + std::to_string(i), "bulk"));
+  apply({put_entry(1, "k0", "before"), entry_of(2, encode_command(command_of(bulk))), put_entry(3, "z", "")});
+  EXPECT_EQ(machine->applied(), index_t{1}) << "the thread of the actor has not done it";
+  read(7, "k0", 0);
+  EXPECT_TRUE(answers().empty());
+  const auto job = aside.log().at(0);
+  job.as<long_job>().run();
+  aside.reply(job, long_job_done{});
+  s.run();
+  EXPECT_EQ(value_in(answers().at(0)), "bulk");
+  EXPECT_EQ(machine->applied(), index_t{3});
 }
 
 TEST_F(storage_actor_test, a_count_begins_again_in_an_installed_snapshot) {

@@ -215,8 +215,8 @@ public:
   raft_options options;
   /// The model in this node's cluster file. Set: the node searches and embeds.
   std::optional<embedding_model> model;
-  std::uint64_t reserve_bytes = 0;   ///< of the disk; 0: none is held back
-  std::size_t pull_bytes = 4 * 1024; ///< small, so that the index is updated in many portions
+  std::uint64_t reserve_bytes = 0; ///< of the disk; 0: none is held back
+  std::size_t step_bytes = 1024;   ///< small, so that the index is updated in many portions
   std::optional<cannot_start> refused;
   bool join = false; ///< with an empty folder: waits to be added
   std::string http;  ///< the HTTP address that it states from its next start on
@@ -295,7 +295,8 @@ private:
     embedder_ = spawn(embedder_behavior, eo, raft_pointer, peers_.storage, front, back);
     indexer_options io;
     io.model = *model;
-    io.pull_bytes = pull_bytes;
+    io.pull_changes = 16;
+    io.step_bytes = step_bytes;
     io.seed = options.incarnation.value;
     indexer_ = spawn(indexer_behavior, io, peers_.storage, front, raft_pointer);
     supervisor.tell(raft, search_parts{indexer_, embedder_});

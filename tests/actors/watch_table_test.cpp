@@ -94,6 +94,31 @@ std::vector<std::string> keys_in(const std::optional<watch_result>& r) {
 }
 using names = std::vector<std::string>;
 
+TEST(watch_table, analyses_a_value_once_for_all_filters_whenever_their_watchers_come) {
+  watched_state s;
+  const auto filtered = [](std::uint64_t least, std::uint64_t from) {
+    auto w = prefix_watch("item/", from);
+    w.filter = "n>=" + std::to_string(least);
+    return w;
+  };
+  const auto put = [&](std::uint64_t n) {
+    const auto json = R"({"n":)" + std::to_string(n) + "}";
+    s.d.apply(command_of({{}, {put_of("item/" + std::to_string(n), json, media_type::json)}, {}}));
+    s.settle();
+  };
+  for (std::uint64_t id = 1; id <= 100; ++id)
+    s.ask(id, filtered(id, 1));
+  for (const std::uint64_t n : {100U, 101U, 50U})
+    put(n);
+  for (std::uint64_t id = 1; id <= 100; ++id) {
+    EXPECT_EQ(keys_in(s.answer(id)), names{"item/100"});
+    s.ask(id, filtered(id, 2));
+    s.settle();
+    EXPECT_EQ(keys_in(s.answer(id)).size(), id <= 50 ? 2U : 1U);
+  }
+  EXPECT_EQ(s.table.analysed(), 3U);
+}
+
 TEST(watch_table, answers_when_a_watched_key_changes) {
   watched_state s;
   s.d.apply(putting("user/1", "a"));

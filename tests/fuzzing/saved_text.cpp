@@ -1,6 +1,8 @@
 // The saved text index (text.index). The input is the content of the file behind the settings of the first
 // engine, which name this machine's libraries; the target adds those, and the checksums.
 
+#include "search/engine/catalog_loader.hpp"
+#include "search/engine/catalog_search.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/saved_text_samples.hpp"
 
@@ -18,30 +20,33 @@ void search_in_all_ways(const catalog& index) {
     request.syntax = search_syntax::query;
     request.query = query;
     request.facets = {{"tags"}, {"title"}, {"n"}, {"id"}};
-    require(index.search(request).code == search_outcome::ok, "a loaded index can be searched");
+    require(search_in(index, request).code == search_outcome::ok, "a loaded index can be searched");
     request.syntax = search_syntax::plain;
     request.sort = "title";
     const key_ranges readable{{"k1"}};
-    require(index.search(request, &readable).code == search_outcome::ok, "a part of it can be searched");
+    require(search_in(index, request, &readable).code == search_outcome::ok, "a part of it can be searched");
   }
 }
 
 void run(std::string_view input) {
   fault_file_system disk;
   write_saved_text(disk, input);
-  auto index = catalog::make({}).value();
-  {
-    memory_bound bound{input.size(), std::size_t{16} << 20};
-    if (auto loaded = index.load_text(disk, saved_text_path); !loaded)
-      return require(loaded.error().code == errc::corrupt, "damage is called so");
-  }
-  put_saved_text_samples(index);
-  while (index.drop_some_unconfirmed()) {
-  }
+  auto loader = [&] {
+    auto empty = catalog::make({}).value();
+    const memory_bound bound{input.size(), std::size_t{16} << 20};
+    return catalog_loader::load(std::move(empty), disk, saved_text_path);
+  }();
+  if (!loader) return require(loader.error().code == errc::corrupt, "damage is called so");
+  put_saved_text_samples(*loader);
+  std::optional<catalog> finished;
+  while (!finished)
+    finished = loader->finish_some();
+  auto& index = *finished;
   require(index.size().documents == saved_text_documents, "the index has the keys of the key space");
   search_in_all_ways(index);
-  require_success(index.save_text(disk, saved_text_path, {}), "a loaded index can be saved");
-  require_success(catalog::make({}).value().load_text(disk, saved_text_path), "what was saved can be loaded");
+  require_success(save_text(index, disk, saved_text_path, {}), "a loaded index can be saved");
+  require_success(catalog_loader::load(catalog::make({}).value(), disk, saved_text_path),
+                  "what was saved can be loaded");
   for (std::size_t n = 0; n < saved_text_documents; ++n)
     index.erase("k" + std::to_string(n));
   while (index.merge_some()) {

@@ -2,7 +2,7 @@
 
 // What the fuzz target saved_text and its seed share.
 
-#include "search/engine/catalog.hpp"
+#include "search/engine/catalog_files.hpp"
 #include "search/text/saved/saved_stream.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/support/fault_file.hpp"
@@ -13,7 +13,8 @@ inline constexpr auto saved_text_path = "data/text.index";
 /// More than a block of postings.
 inline constexpr std::size_t saved_text_documents = 130;
 
-inline void put_saved_text_samples(search::catalog& index) {
+/// Takes a catalog or a catalog_loader.
+void put_saved_text_samples(auto& index) {
   constexpr std::array records{R"({"title":"red shoes","n":1,"tags":["blue","a\n"],"new":true})",
                                R"({"title":"red hats, red","id":9007199254740993})"};
   for (std::size_t n = 0; n < saved_text_documents; ++n)
@@ -42,7 +43,7 @@ inline std::string saved_text_seed() {
   index.put("gone", blob{R"({"old":"boots"})"}, media_type::json, revision_t{1});
   put_saved_text_samples(index);
   index.erase("gone");
-  require_success(index.save_text(disk, saved_text_path, {}), "an index can be saved");
+  require_success(save_text(index, disk, saved_text_path, {}), "an index can be saved");
   const auto file = disk.content(saved_text_path);
   return file.substr(begin, file.size() - last_block_bytes - begin);
 }

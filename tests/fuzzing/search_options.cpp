@@ -4,7 +4,7 @@
 #include "base/utf8.hpp"
 #include "command/check_search.hpp"
 #include "command/ranking_options.hpp"
-#include "search/engine/catalog.hpp"
+#include "search/engine/catalog_search.hpp"
 #include "search/words/html_text.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
@@ -75,7 +75,7 @@ void run(std::string_view input) {
   if (is_utf8(value)) require(is_utf8(text_of_html(value)), "the text of HTML is UTF-8");
   if (check_search(ask)) return;
   shop.put("s/3", blob{value}, media_type::json, revision_t{3});
-  const auto found = shop.search(ask);
+  const auto found = search_in(shop, ask);
   require(found.hits.size() <= found.total && found.total <= 3, "each hit counts once");
   for (const auto& hit : found.hits)
     check_hit(ask, hit);

@@ -1,7 +1,10 @@
 #pragma once
 
 #include "engine_support.hpp"
-#include "search/engine/catalog.hpp"
+#include "search/engine/catalog_files.hpp"
+#include "search/engine/catalog_listing.hpp"
+#include "search/engine/catalog_search.hpp"
+#include "search/engine/catalog_vectors.hpp"
 
 #include <map>
 
@@ -60,7 +63,7 @@ struct store {
     return made;
   }
   search_result answer(const search_request& asked, const key_ranges* readable = nullptr) const {
-    auto found = index.search(asked, readable, kept_space());
+    auto found = search_in(index, asked, readable, kept_space());
     EXPECT_EQ(found.code, search_outcome::ok) << found.part << ": " << found.detail;
     return found;
   }

@@ -18,10 +18,10 @@ TEST(catalog, a_collection_has_its_own_dictionary) {
   search_request asked;
   asked.query = "dres";
   asked.prefix = "shop/";
-  EXPECT_EQ(s.index.search(asked).total, 0u);
+  EXPECT_EQ(search_in(s.index, asked).total, 0u);
   s.change("shop", {{"shop/"}});
   s.settle();
-  EXPECT_EQ(keys_of(s.index.search(asked)), keys{"shop/1"});
+  EXPECT_EQ(keys_of(search_in(s.index, asked)), keys{"shop/1"});
   EXPECT_EQ(s.find("dres", "shop"), keys{"shop/1"});
   EXPECT_EQ(s.find("dres"), keys{"reviews/1"});
   EXPECT_EQ(s.find("", "shop"), keys{"shop/1"});
@@ -45,7 +45,7 @@ TEST(catalog, fields_weights_language_synonyms_and_tie_break_are_those_of_the_co
   EXPECT_EQ(s.find("hidden"), keys{});
   search_request filtered;
   filtered.filter = "url=hidden";
-  EXPECT_EQ(keys_of(s.index.search(filtered)), keys{"shop/1"});
+  EXPECT_EQ(keys_of(search_in(s.index, filtered)), keys{"shop/1"});
 
   shop.fields = {"title", "body^9"};
   s.change("shop", shop);
@@ -65,7 +65,7 @@ TEST(catalog, the_former_index_answers_and_follows_writes_until_the_new_one_is_c
   s.put("c/0", R"({"a":"old","b":"new"})");
   EXPECT_EQ(s.find("old"), (keys{"c/0", "c/2", "c/3"}));
   EXPECT_EQ(s.find("new"), keys{});
-  const auto status = s.index.list({}, all_keys, true).collections.at(0);
+  const auto status = list_collections(s.index, {}, all_keys, true).collections.at(0);
   EXPECT_FALSE(status.ready);
   EXPECT_DOUBLE_EQ(status.progress(), 2.0 / 3);
   s.settle();
@@ -78,12 +78,12 @@ TEST(catalog, no_index_hides_at_once_and_searches_wait_for_its_end) {
   s.put("secret/1", R"({"a":"word"})");
   s.change("secret", {{"secret/", false}});
   EXPECT_EQ(s.find("word"), keys{});
-  EXPECT_EQ(s.index.search(semantic_ask_of({1, 0})).total, 0u);
+  EXPECT_EQ(search_in(s.index, semantic_ask_of({1, 0})).total, 0u);
   s.settle();
   EXPECT_EQ(s.index.size().documents, 0u);
   s.change("secret", std::nullopt);
-  EXPECT_TRUE(s.index.lacks_values_for(text_ask_of("word"), all_keys));
-  EXPECT_FALSE(s.index.lacks_values_for(text_ask_of("word"), key_ranges{{"open/"}}));
+  EXPECT_TRUE(lacks_values_for(s.index, text_ask_of("word"), all_keys));
+  EXPECT_FALSE(lacks_values_for(s.index, text_ask_of("word"), key_ranges{{"open/"}}));
   s.settle();
   EXPECT_EQ(s.find("word"), keys{"secret/1"});
 }
@@ -106,9 +106,9 @@ TEST(catalog, a_caller_learns_nothing_of_other_keys) {
       asked.syntax = search_syntax::plain;
       asked.collection = collection;
       asked.facets = {{"a"}, {"b"}};
-      results.push_back(s.index.search(asked, &readable, kept_space()));
+      results.push_back(search_in(s.index, asked, &readable, kept_space()));
     }
-    return std::pair{results, s.index.list({.filter_fields = true}, readable, false)};
+    return std::pair{results, list_collections(s.index, {.filter_fields = true}, readable, false)};
   };
   EXPECT_EQ(seen(0), seen(5));
   EXPECT_EQ(seen(5).first.at(0).total, 2u);
@@ -123,7 +123,7 @@ TEST(catalog, lists_the_least_nested_fields_with_the_types_of_live_values) {
   s.erase("c/2");
   for (std::size_t i = 0; i < listed_fields_max; ++i)
     s.put("k" + std::to_string(i), R"({"a":{"b":1},"f)" + std::to_string(i) + R"(":1})");
-  const auto listed = s.index.list({.filter_fields = true}, all_keys, true);
+  const auto listed = list_collections(s.index, {.filter_fields = true}, all_keys, true);
   EXPECT_EQ(listed.collections.at(0).filter_fields,
             (typed_fields{
                 {"n", {.number = true}}, {"o.b", {.boolean = true}}, {"s", {.string = true, .text = true}}}));
@@ -170,7 +170,7 @@ struct poor_graphs : store {
       auto asked = semantic_ask_of(source.draw());
       asked.limit = 3;
       asked.collection = collection;
-      const auto found = index.search(asked, &readable, kept_space());
+      const auto found = search_in(index, asked, &readable, kept_space());
       all.emplace_back("total", found.total);
       for (const auto& hit : found.hits)
         all.emplace_back(hit.key, hit.score);
@@ -265,8 +265,8 @@ TEST(catalog, orders_totals_and_facets_over_collections_are_those_of_one_index) 
   for (auto& asked : all) {
     asked.offset = 3;
     asked.facets = {{"colour", 4}, {"price", 3}};
-    const auto split = both.split.index.search(asked);
-    const auto whole = both.whole.index.search(asked);
+    const auto split = search_in(both.split.index, asked);
+    const auto whole = search_in(both.whole.index, asked);
     EXPECT_EQ(keys_of(split), keys_of(whole)) << asked.query;
     EXPECT_EQ(split.total, whole.total) << asked.query;
     EXPECT_EQ(split.facets, whole.facets) << asked.query;
@@ -274,23 +274,23 @@ TEST(catalog, orders_totals_and_facets_over_collections_are_those_of_one_index) 
   }
   auto groups = text_ask_of("*");
   groups.distinct = "colour";
-  EXPECT_EQ(keys_of(both.split.index.search(groups)), keys_of(both.whole.index.search(groups)));
+  EXPECT_EQ(keys_of(search_in(both.split.index, groups)), keys_of(search_in(both.whole.index, groups)));
 }
 
 TEST(catalog, a_search_over_collections_warns_only_of_fields_that_none_has) {
   store s;
   s.change("a", {{.prefix = "a/", .fields = {"title^2"}}});
   s.put("a/1", R"({"price":1})");
-  EXPECT_EQ(s.index.search(text_ask_of("word")).warnings,
+  EXPECT_EQ(search_in(s.index, text_ask_of("word")).warnings,
             keys{R"(q: in the collection a, no value has the searched field "title"; )"
                  "correct the collection's fields"});
   s.put("b/1", R"({"colour":"red"})");
   auto asked = text_ask_of("*");
   asked.facets = {{"price"}, {"color"}};
-  EXPECT_EQ(s.index.search(asked).warnings,
+  EXPECT_EQ(search_in(s.index, asked).warnings,
             keys{R"(facets: no value has the field "color"; did you mean "colour"?)"});
   asked.filter = "(";
-  EXPECT_EQ(s.index.search(asked).part, "filter");
+  EXPECT_EQ(search_in(s.index, asked).part, "filter");
 }
 
 TEST(catalog, every_indexed_value_is_found_once_whatever_changes_and_the_end_is_a_new_index) {
@@ -310,7 +310,7 @@ TEST(catalog, every_indexed_value_is_found_once_whatever_changes_and_the_end_is_
         s.change("c" + std::to_string(random() % 3),
                  random() % 3 == 0 ? std::nullopt : std::optional{settings});
       if (what > 4) s.step();
-      if (s.index.lacks_values_for(text_ask_of("*"), all_keys)) continue;
+      if (lacks_values_for(s.index, text_ask_of("*"), all_keys)) continue;
       keys indexed;
       for (const auto& one : s.values)
         if (const auto* in = s.table.of_key(one.first); !in || in->settings.index)
@@ -337,14 +337,14 @@ TEST(catalog, a_prefix_without_hits_names_a_readable_collection_that_cannot_be_s
   s.add_collection("b", {.prefix = {}, .embed = false}, {"{}"});
   auto asked = semantic_ask_of({1, 0});
   asked.prefix = "a/";
-  EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection a is not indexed"});
+  EXPECT_EQ(search_in(s.index, asked).warnings, keys{"prefix: the collection a is not indexed"});
   asked.prefix = "b";
-  EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection b has no vectors"});
+  EXPECT_EQ(search_in(s.index, asked).warnings, keys{"prefix: the collection b has no vectors"});
   const key_ranges others{{"bb"}};
-  EXPECT_EQ(s.index.search(asked, &others).warnings, keys{});
+  EXPECT_EQ(search_in(s.index, asked, &others).warnings, keys{});
   asked.mode = search_mode::hybrid;
   asked.query = "tea";
-  EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection b has no vectors"});
+  EXPECT_EQ(search_in(s.index, asked).warnings, keys{"prefix: the collection b has no vectors"});
 }
 
 TEST(catalog, a_hybrid_search_of_a_collection_without_vectors_has_a_warning) {
@@ -354,12 +354,12 @@ TEST(catalog, a_hybrid_search_of_a_collection_without_vectors_has_a_warning) {
   asked.mode = search_mode::hybrid;
   asked.query = "tea";
   asked.collection = "b";
-  const auto found = s.index.search(asked);
+  const auto found = search_in(s.index, asked);
   EXPECT_EQ(found.total, 1U);
   EXPECT_EQ(found.warnings, keys{"collection: the collection b has no vectors"});
   asked.collection.clear();
   asked.prefix = "b/";
-  EXPECT_EQ(s.index.search(asked).warnings, keys{"prefix: the collection b has no vectors"});
+  EXPECT_EQ(search_in(s.index, asked).warnings, keys{"prefix: the collection b has no vectors"});
 }
 
 TEST(catalog, a_prefix_that_the_node_does_not_index_has_a_warning) {
@@ -387,13 +387,13 @@ TEST(catalog, a_search_may_meet_vectors_until_a_rebuild_has_dropped_them) {
   auto asked = semantic_ask_of({});
   asked.prefix = "b/";
   s.change("b", {{.prefix = "b/", .embed = false}});
-  EXPECT_FALSE(s.index.meets_no_vector(asked, nullptr));
+  EXPECT_FALSE(meets_no_vector(s.index, asked, nullptr));
   s.settle();
-  EXPECT_TRUE(s.index.meets_no_vector(asked, nullptr));
+  EXPECT_TRUE(meets_no_vector(s.index, asked, nullptr));
   const key_ranges others{{"c"}};
-  EXPECT_FALSE(s.index.meets_no_vector(asked, &others));
+  EXPECT_FALSE(meets_no_vector(s.index, asked, &others));
   s.change("b", {{"b/"}});
-  EXPECT_FALSE(s.index.meets_no_vector(asked, nullptr));
+  EXPECT_FALSE(meets_no_vector(s.index, asked, nullptr));
 }
 
 TEST(catalog, the_graphs_of_collections_are_saved_and_adopted) {
@@ -407,15 +407,15 @@ TEST(catalog, the_graphs_of_collections_are_saved_and_adopted) {
   }
   fault_file_system disk;
   ASSERT_TRUE(disk.make_folder("data"));
-  ASSERT_TRUE(s.index.save_vectors(disk, "data/vectors"));
+  ASSERT_TRUE(save_vectors(s.index, disk, "data/vectors"));
   s.change("gone", std::nullopt);
   store again{.table = s.table, .values = s.values};
   again.index.use(s.table);
-  ASSERT_TRUE(again.index.load_vectors(disk, "data/vectors"));
+  ASSERT_TRUE(load_vectors(again.index, disk, "data/vectors"));
   for (const auto& one : s.values)
     again.feed(one.first);
-  again.index.drop_unadopted();
-  EXPECT_EQ(again.index.unlinked(), 20u);
+  drop_unadopted(again.index);
+  EXPECT_EQ(again.index.size().vectors_waiting, 20u);
   EXPECT_EQ(again.index.digest(), s.afresh().index.digest());
 }
 

@@ -24,7 +24,7 @@ struct matches : testing::Test, store {
     std::string refused;
     const auto list = [&](search_request asked) {
       if (asked.now_ms == 0) asked.now_ms = clock_ms;
-      const auto page = index.search(asked, readable ? &*readable : nullptr);
+      const auto page = search_in(index, asked, readable ? &*readable : nullptr);
       for (const auto& one : page.warnings)
         warnings += one;
       refused = page.detail;

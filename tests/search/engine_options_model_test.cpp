@@ -2,6 +2,7 @@
 // may read one prefix.
 
 #include "catalog_support.hpp"
+#include "search/engine/catalog_loader.hpp"
 #include "tests/seed.hpp"
 #include "tests/support/fault_file.hpp"
 
@@ -213,15 +214,18 @@ TEST_F(options_model, collation) {
 
 TEST_F(options_model, points_survive_in_a_saved_index) {
   fault_file_system disk;
-  ASSERT_TRUE(s.index.save_text(disk, "/text.index", {}));
+  ASSERT_TRUE(save_text(s.index, disk, "/text.index", {}));
   store loaded{.table = s.table, .values = s.values};
   loaded.index.use(s.table);
-  ASSERT_EQ(loaded.index.load_text(disk, "/text.index").value(), keys{});
-  for (const auto& one : s.values)
-    loaded.feed(one.first);
-  while (loaded.index.drop_some_unconfirmed()) {
-  }
-  EXPECT_EQ(loaded.index.confirmed(), s.values.size());
+  auto loader = catalog_loader::load(std::move(loaded.index), disk, "/text.index").value();
+  ASSERT_EQ(loader.unused(), keys{});
+  for (const auto& [key, value] : s.values)
+    loader.put(key, blob{value.json}, media_type::json, value.revision);
+  std::optional<catalog> finished;
+  while (!finished)
+    finished = loader.finish_some();
+  loaded.index = *std::move(finished);
+  EXPECT_EQ(loader.confirmed(), s.values.size());
   search_request asked;
   asked.near = geo_near{"", 10, 20};
   asked.limit = 1'000;

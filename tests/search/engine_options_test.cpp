@@ -15,7 +15,7 @@ using testing::IsEmpty;
 using testing::UnorderedElementsAre;
 
 keys status_warnings(const store& s, const key_ranges& readable = key_ranges{{""}}) {
-  return s.index.list({}, readable, true).collections.at(0).warnings;
+  return list_collections(s.index, {}, readable, true).collections.at(0).warnings;
 }
 
 TEST(places, are_right_at_the_poles_and_the_date_line) {
@@ -69,7 +69,7 @@ TEST(places, invalid_points_are_reported_to_those_who_may_read_them) {
   EXPECT_THAT(s.answer(asked, &first).warnings, IsEmpty());
   EXPECT_THAT(status_warnings(s, first), IsEmpty());
   asked.near->field = "at";
-  EXPECT_EQ(s.index.search(asked).part, "near");
+  EXPECT_EQ(search_in(s.index, asked).part, "near");
 }
 
 TEST(places, a_search_waits_until_the_points_are_indexed) {
@@ -77,9 +77,9 @@ TEST(places, a_search_waits_until_the_points_are_indexed) {
   s.add_collection("c", {}, {R"({"at":{"lat":1,"lng":2}})"});
   s.change("c", collection_settings{.prefix = "c/", .geo = {"at"}});
   auto asked = plain_ask_of("*");
-  EXPECT_FALSE(s.index.lacks_values_for(asked, key_ranges{{""}}));
+  EXPECT_FALSE(lacks_values_for(s.index, asked, key_ranges{{""}}));
   asked.near = geo_near{"", 1, 2, 5};
-  EXPECT_TRUE(s.index.lacks_values_for(asked, key_ranges{{""}}));
+  EXPECT_TRUE(lacks_values_for(s.index, asked, key_ranges{{""}}));
   s.settle();
   EXPECT_EQ(s.answer(asked).total, 1U);
 }
@@ -118,7 +118,7 @@ TEST(boosts, multiply_the_score_in_every_mode_and_are_explained) {
   browsing.boosts = {"kind^2"};
   EXPECT_THAT(s.answer(browsing).warnings, ElementsAre(HasSubstr("no value has a number in \"kind\"")));
   browsing.boosts = {"n<cheap^2"};
-  EXPECT_EQ(s.index.search(browsing).part, "boost");
+  EXPECT_EQ(search_in(s.index, browsing).part, "boost");
 }
 
 TEST(boosts, do_not_decide_what_is_relevant) {
@@ -166,7 +166,7 @@ TEST(rules, pin_and_hide_within_the_filter_and_the_permissions) {
       EXPECT_EQ(std::ranges::count(near, "c/0"), 0);
     }
   }
-  const auto shown = s.index.list({"c"}, key_ranges{{"c/2"}}, false).collections.at(0);
+  const auto shown = list_collections(s.index, {"c"}, key_ranges{{"c/2"}}, false).collections.at(0);
   EXPECT_THAT(shown.settings.rules, ElementsAre(query_rule{"Lamps", false, {"c/2"}}));
 }
 
@@ -246,7 +246,7 @@ TEST(collation, orders_collections_together) {
   asked.collation = "sv_SE";
   EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("b/0", "a/1", "a/0", "b/1"));
   asked.collation = "xx";
-  EXPECT_EQ(s.index.search(asked).part, "collation");
+  EXPECT_EQ(search_in(s.index, asked).part, "collation");
 }
 
 TEST(facet_query, lists_values_by_the_beginnings_of_their_words) {

@@ -117,7 +117,7 @@ TEST(relative_times, are_not_misread) {
   for (const auto* filter :
        {"a<now-7", "a<now-1M", "a<now-", "a<now-d", "a<now--1d", "a<now-10001y", "a<now -7d", "a<now - 7d",
         "a<now 1h", "a<now +1h", "a:now-1d..now 1h", "a:now-1x..now", "a<\"now\"", "a<now()"})
-    EXPECT_EQ(s.index.search(filtering(filter)).part, "filter") << filter;
+    EXPECT_EQ(search_in(s.index, filtering(filter)).part, "filter") << filter;
   EXPECT_THAT(s.answer(filtering("a<now")).warnings, ElementsAre(HasSubstr("Unix times")));
   s.put("c/1", R"({"now":"2024-06-09"})");
   for (const auto* filter : {"now>\"2024-01-01\"", "now>now-7d"})
@@ -198,7 +198,7 @@ TEST(without_text_search, rules_and_boosts_apply) {
   collection_settings settings{
       .prefix = "c/", .boosts = {"n=2^3"}, .rules = {{"kettle", false, {"c/3"}, {"c/0"}}}};
   s.change("c", settings);
-  EXPECT_TRUE(s.index.lacks_values_for(asked, key_ranges{{""}}));
+  EXPECT_TRUE(lacks_values_for(s.index, asked, key_ranges{{""}}));
   s.settle();
   EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/3", "c/2", "c/1", "other"));
   EXPECT_EQ(s.index.size().terms, 0U);
@@ -211,9 +211,9 @@ TEST(without_text_search, rules_and_boosts_apply) {
   EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/3", "c/2", "c/1", "c/0", "other"));
   asked.collection = "c";
   asked.filter = "sale";
-  EXPECT_EQ(s.index.search(asked).part, "filter");
+  EXPECT_EQ(search_in(s.index, asked).part, "filter");
   asked.mode = search_mode::hybrid;
-  EXPECT_EQ(s.index.search(asked).part, "mode");
+  EXPECT_EQ(search_in(s.index, asked).part, "mode");
 }
 
 } // namespace

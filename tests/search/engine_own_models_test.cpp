@@ -24,12 +24,12 @@ struct own_models : Test, model_store {
 TEST_F(own_models, a_search_uses_the_one_that_fits) {
   EXPECT_THAT(keys_of(answer(by_three)), ElementsAre("p/1"));
   EXPECT_THAT(answer(by_three).warnings, ElementsAre(HasSubstr("outside of collections")));
-  EXPECT_EQ(*index.model_for(hybrid_ask_of("cat", {}), nullptr).model, model_of_nodes);
+  EXPECT_EQ(*model_for(index, hybrid_ask_of("cat", {}), nullptr).model, model_of_nodes);
   auto both = hybrid_ask_of("cat", {1, 0});
   both.is_embedded = both.explain = both.relevant = true;
   both.passages = 1;
   EXPECT_THAT(keys_of(answer(both)), UnorderedElementsAre("p/1", "text"));
-  EXPECT_EQ(index.search(semantic_ask_of({1, 2, 3, 4, 5})).part, "vector");
+  EXPECT_EQ(search_in(index, semantic_ask_of({1, 2, 3, 4, 5})).part, "vector");
 }
 
 TEST_F(own_models, two_that_fit_are_refused_if_both_are_readable) {
@@ -38,7 +38,7 @@ TEST_F(own_models, two_that_fit_are_refused_if_both_are_readable) {
   asked.collection = "q";
   EXPECT_EQ(answer(asked).total, 0U);
   put("q/1", "{}", {1, 0, 0});
-  EXPECT_EQ(index.search(by_three).part, "collection");
+  EXPECT_EQ(search_in(index, by_three).part, "collection");
   auto nothing = by_three;
   nothing.keys.emplace();
   EXPECT_THAT(answer(nothing).warnings, IsEmpty());
@@ -46,7 +46,7 @@ TEST_F(own_models, two_that_fit_are_refused_if_both_are_readable) {
   EXPECT_THAT(answer(by_three, &only_p).warnings, IsEmpty());
   asked.vector.clear();
   asked.like = "p/1";
-  EXPECT_EQ(index.search(asked).part, "like");
+  EXPECT_EQ(search_in(index, asked).part, "like");
 }
 
 TEST_F(own_models, do_not_depend_on_that_of_the_cluster) {
@@ -69,9 +69,9 @@ TEST_F(own_models, a_change_holds_up_only_the_searches_that_need_its_vectors) {
     auto asked = semantic_ask_of(std::vector<float>(dimension, 1));
     asked.prefix = "p/";
     put("p/1", "{}", asked.vector);
-    EXPECT_TRUE(index.changes_model_for(asked, all_keys));
-    EXPECT_FALSE(index.changes_model_for(elsewhere, all_keys));
-    EXPECT_FALSE(index.changes_model_for(text_ask_of("cat"), all_keys));
+    EXPECT_TRUE(changes_model_for(index, asked, all_keys));
+    EXPECT_FALSE(changes_model_for(index, elsewhere, all_keys));
+    EXPECT_FALSE(changes_model_for(index, text_ask_of("cat"), all_keys));
     settle();
     EXPECT_THAT(keys_of(answer(asked)), ElementsAre("p/1"));
   }
@@ -80,12 +80,12 @@ TEST_F(own_models, a_change_holds_up_only_the_searches_that_need_its_vectors) {
 TEST_F(own_models, a_change_that_is_undone_shows_no_dropped_vectors) {
   set_model("p", client_vectors(4));
   set_model("p", client_vectors(3));
-  EXPECT_TRUE(index.changes_model_for(by_three, all_keys));
+  EXPECT_TRUE(changes_model_for(index, by_three, all_keys));
   put("q/1", "{}", {1, 0});
   set_model("q", client_vectors(2));
   put("q/1", "{}", {0, 1});
   change("q", std::nullopt);
-  EXPECT_FALSE(index.vector_like("q/1", nullptr));
+  EXPECT_FALSE(vector_like(index, "q/1", nullptr));
 }
 
 TEST_F(own_models, their_graphs_are_loaded_behind_those_that_are_gone_or_changed) {
@@ -103,17 +103,17 @@ TEST_F(own_models, their_graphs_are_loaded_behind_those_that_are_gone_or_changed
       }
       fault_file_system disk;
       ASSERT_TRUE(disk.make_folder("data"));
-      ASSERT_TRUE(saved.index.save_vectors(disk, "data/vectors"));
+      ASSERT_TRUE(save_vectors(saved.index, disk, "data/vectors"));
       again.set_model("changed", client_vectors(3, vector_metric::l2));
       again.set_model("inherits", std::nullopt);
       again.set_model("kept", client_vectors(6));
-      EXPECT_EQ(!again.index.load_vectors(disk, "data/vectors"),
+      EXPECT_EQ(!load_vectors(again.index, disk, "data/vectors"),
                 before.dimension == 2 && after.dimension == 7);
       again.put_passages("kept/1", "x", made(6));
-      EXPECT_EQ(again.index.unlinked(), 0U);
+      EXPECT_EQ(again.index.size().vectors_waiting, 0U);
       again.put_passages("changed/1", "x", made(3));
-      EXPECT_EQ(again.index.unlinked(), 1U);
-      again.index.drop_unadopted();
+      EXPECT_EQ(again.index.size().vectors_waiting, 1U);
+      drop_unadopted(again.index);
       auto asked = semantic_ask_of(made(6).vectors);
       asked.include_vectors = true;
       EXPECT_EQ(again.answer(asked).hits.at(0).vectors, encode_vectors(made(6)));

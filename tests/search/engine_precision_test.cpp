@@ -140,7 +140,7 @@ TEST(precision, a_word_that_one_searched_collection_has_is_corrected_in_none) {
   asked = plain_ask_of("copper wine");
   search_hit later_page{"a/0", {}, media_type::json, blob{s.values.at("a/0").json}, 0, {}, {}};
   auto bytes = highlight_bytes_max;
-  s.index.add_highlights(asked, later_page, bytes, nullptr, kept_space());
+  add_highlights(s.index, asked, later_page, bytes, nullptr, kept_space());
   EXPECT_THAT(marked_in(later_page), ElementsAre("copper"));
 }
 
@@ -290,7 +290,8 @@ TEST(precision, warnings_name_fields_that_a_collection_does_not_search) {
       UnorderedElementsAre(HasSubstr(R"("author"; name the fields inside it, such as "author.name")"),
                            HasSubstr(R"("titel"; did you mean "title"?)"));
   EXPECT_THAT(s.answer(plain_ask_of("lamp")).warnings, complaints);
-  EXPECT_THAT(s.index.list({"a"}, key_ranges{{""}}, true).collections.at(0).warnings, complaints);
+  EXPECT_THAT(list_collections(s.index, {"a"}, key_ranges{{""}}, true).collections.at(0).warnings,
+              complaints);
   const key_ranges only_b{{"b/"}};
   EXPECT_THAT(s.answer(plain_ask_of("lamp"), &only_b).warnings, IsEmpty());
 

@@ -108,7 +108,7 @@ TEST_F(fused_ranking, shows_the_passage_that_was_found) {
     const auto shown = std::exchange(hit.highlights, {});
     EXPECT_EQ(shown.at(0), (search_snippet{"body", "…Dogs and cats are welcome.", {}}));
     auto bytes = highlight_bytes_max;
-    index.add_highlights(asked, hit, bytes);
+    add_highlights(index, asked, hit, bytes);
     EXPECT_EQ(hit.highlights, shown) << "with a cursor";
   }
   EXPECT_THAT(marked_in(answer(hybrid("bring cats")).hits.at(0)), ElementsAre("cats", "bring"));
@@ -186,7 +186,7 @@ TEST_F(fused_ranking, halves_the_extra_of_a_boost_with_age_and_distance) {
   asked.now_ms = june_2024 * 1'000;
   const auto with = [&](const char* boost) {
     asked.boosts = {boost};
-    return index.search(asked);
+    return search_in(index, asked);
   };
   const auto scores = [](auto... score) {
     return ElementsAre(Field(&search_hit::score, DoubleNear(score, 1e-4))...);
@@ -200,7 +200,7 @@ TEST_F(fused_ranking, halves_the_extra_of_a_boost_with_age_and_distance) {
   EXPECT_EQ(with("@distance~1km").part, "boost");
   asked.near = geo_near{};
   EXPECT_THAT(with("year^1").hits, scores(3, 1, 1, 1, 1));
-  EXPECT_THAT(index.list({"c"}, key_ranges{{""}}, true).collections.at(0).warnings, IsEmpty());
+  EXPECT_THAT(list_collections(index, {"c"}, key_ranges{{""}}, true).collections.at(0).warnings, IsEmpty());
 }
 
 /// Random values in two collections. Their vectors are few enough to be compared exactly.

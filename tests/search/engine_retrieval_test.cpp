@@ -29,7 +29,7 @@ std::string numbers(std::size_t count) {
 
 struct retrieval : Test, model_store {
   keys pieces(search_hit hit) const {
-    index.add_passage_texts(hit);
+    add_passage_texts(index, hit);
     keys out;
     for (const auto& p : hit.passages)
       out.push_back(std::to_string(p.number) + " " + p.field + "[" + std::to_string(p.begin) + ":" +
@@ -44,7 +44,7 @@ struct retrieval : Test, model_store {
   search_result filtered(std::string filter) const {
     search_request asked;
     asked.filter = std::move(filter);
-    return index.search(asked);
+    return search_in(index, asked);
   }
 };
 
@@ -79,9 +79,9 @@ TEST_F(retrieval, passages_follow_the_collection_of_each_hit_in_a_group) {
   EXPECT_THAT(pieces(hit), ElementsAre("0 b[2:5]& b", "0 t[0:1]T"));
   EXPECT_THAT(pieces(hit.group_hits.at(0)), ElementsAre("0 t[0:2]é"));
   change("web", {{"web/"}});
-  EXPECT_FALSE(index.changes_model_for(asked, key_ranges{{""}}));
+  EXPECT_FALSE(changes_model_for(index, asked, key_ranges{{""}}));
   asked.passages = 1;
-  EXPECT_TRUE(index.changes_model_for(asked, key_ranges{{""}}));
+  EXPECT_TRUE(changes_model_for(index, asked, key_ranges{{""}}));
 }
 
 TEST_F(retrieval, the_vectors_of_clients_have_no_text) {
@@ -105,7 +105,7 @@ TEST_F(retrieval, hits_have_their_vectors_as_they_were_stored) {
   EXPECT_EQ(hits.at(1).vectors, encode_vectors(large));
   EXPECT_TRUE(hits.at(2).vectors.empty());
   ASSERT_TRUE(index.use_model(model_of_nodes, std::nullopt));
-  EXPECT_EQ(index.search(asked).part, "include_vectors");
+  EXPECT_EQ(search_in(index, asked).part, "include_vectors");
 }
 
 TEST_F(retrieval, like_leaves_its_key_out) {
@@ -134,25 +134,25 @@ TEST_F(retrieval, like_leaves_its_key_out) {
 TEST_F(retrieval, like_takes_the_mean_direction) {
   put_passages("a", "x", {{{0, 1}, {0, 1}}, {8, 0, 0, 2}});
   put_passages("b", "x", {{{0, 1}, {0, 1}}, {1, 0, -1, 0}});
-  EXPECT_THAT(index.vector_like("a", nullptr).value(), ElementsAre(0.5F, 0.5F));
-  EXPECT_THAT(index.vector_like("b", nullptr).value(), ElementsAre(1.F, 0.F));
+  EXPECT_THAT(vector_like(index, "a", nullptr).value(), ElementsAre(0.5F, 0.5F));
+  EXPECT_THAT(vector_like(index, "b", nullptr).value(), ElementsAre(1.F, 0.F));
 }
 
 TEST_F(retrieval, like_takes_an_unreadable_key_for_a_missing_one) {
   put("open/1", "{}");
   const key_ranges open{{"open/"}};
   const auto asked = like("secret/1");
-  const auto missing = index.search(asked, &open);
+  const auto missing = search_in(index, asked, &open);
   EXPECT_EQ(missing.part, "like");
   set_model("secret", client_vectors(3));
   index.put("secret/1", blob{"x"}, media_type::text, revision_t{1});
-  EXPECT_THAT(index.search(asked).detail, HasSubstr("has no vector"));
-  EXPECT_EQ(index.search(asked, &open), missing);
+  EXPECT_THAT(search_in(index, asked).detail, HasSubstr("has no vector"));
+  EXPECT_EQ(search_in(index, asked, &open), missing);
   put("secret/1", "{}", {1, 2, 3});
-  EXPECT_EQ(index.search(asked, &open), missing);
-  EXPECT_EQ(index.model_for(asked, &open).refusal, missing);
+  EXPECT_EQ(search_in(index, asked, &open), missing);
+  EXPECT_EQ(model_for(index, asked, &open).refusal, missing);
   set_model("secret", client_vectors(4));
-  EXPECT_FALSE(index.changes_model_for(asked, open));
+  EXPECT_FALSE(changes_model_for(index, asked, open));
 }
 
 TEST_F(retrieval, keys_limit_a_search_with_and_without_a_text_index) {
@@ -237,7 +237,7 @@ TEST_F(retrieval, only_the_lists_of_a_search_may_be_long) {
   EXPECT_FALSE(value_filter{text_settings{}}.parse(list));
   auto asked = text_ask_of("*");
   asked.boosts = {"v=1 " + list + "^2"};
-  EXPECT_EQ(index.search(asked).part, "boost");
+  EXPECT_EQ(search_in(index, asked).part, "boost");
   for (int i = 0; i < 40; ++i)
     add_collection("c" + std::to_string(i), {}, {"{}"});
   EXPECT_THAT(filtered(list + std::string(1'000'000, ' ')).detail, HasSubstr("so many collections"));

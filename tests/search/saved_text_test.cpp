@@ -2,7 +2,9 @@
 
 #include "base/checksum.hpp"
 #include "search/documents/block_file.hpp"
-#include "search/engine/catalog.hpp"
+#include "search/engine/catalog_files.hpp"
+#include "search/engine/catalog_loader.hpp"
+#include "search/engine/catalog_search.hpp"
 #include "search/engine/workspace.hpp"
 #include "tests/seed.hpp"
 #include "tests/support/fault_file.hpp"
@@ -31,10 +33,9 @@ struct pauses final : work_meter {
   std::function<void()> act;
 };
 
-std::uint64_t drop_unconfirmed(catalog& index) {
-  while (index.drop_some_unconfirmed()) {
-  }
-  return index.confirmed();
+catalog finish(catalog_loader& loader) {
+  for (;;)
+    if (auto finished = loader.finish_some()) return *std::move(finished);
 }
 
 class saved_text : public testing::Test {
@@ -98,23 +99,24 @@ protected:
     made.use(table);
     return made;
   }
-  void fill(catalog& index) const {
+  result<catalog_loader> load() { return catalog_loader::load(empty(), disk, path); }
+  void fill(auto& index) const {
     for (const auto& [key, one] : values)
       index.put(key, one.value, one.type, one.revision);
   }
   void save(const pace& pacing = {}) {
-    live->begin_save(index_kind::text);
-    ASSERT_TRUE(live->save_text(disk, path, {}, pacing));
-    live->end_save(true);
+    begin_save(*live, index_kind::text);
+    ASSERT_TRUE(save_text(*live, disk, path, {}, pacing));
+    end_save(*live, true);
   }
   /// Returns how many values were not indexed again.
   std::uint64_t restart() {
-    live = empty();
-    auto loaded = live->load_text(disk, path);
-    if (!loaded) throw std::runtime_error(loaded.error().detail);
-    unused = *loaded;
-    fill(*live);
-    return drop_unconfirmed(*live);
+    auto loader = load();
+    if (!loader) throw std::runtime_error(loader.error().detail);
+    unused = loader->unused();
+    fill(*loader);
+    live = finish(*loader);
+    return loader->confirmed();
   }
 
   search_request request() {
@@ -146,9 +148,10 @@ protected:
     for (int n = 0; n < searches; ++n) {
       const auto asked = n == 0 ? all_values : request();
       const auto* readable = n % 4 == 3 ? &some : nullptr;
-      const auto expected = rebuilt.search(asked, readable);
+      const auto expected = search_in(rebuilt, asked, readable);
       ASSERT_EQ(expected.code, search_outcome::ok) << expected.detail;
-      ASSERT_TRUE(live->search(asked, readable, &space) == expected) << asked.query << " | " << asked.filter;
+      ASSERT_TRUE(search_in(*live, asked, readable, &space) == expected)
+          << asked.query << " | " << asked.filter;
       found += expected.total;
     }
     EXPECT_GT(found, 0u);
@@ -234,18 +237,18 @@ TEST_F(saved_text, a_file_whose_values_are_gone_leaves_no_memory_in_use) {
 TEST_F(saved_text, only_what_has_changed_is_indexed_again) {
   for (const auto* key : {"kept", "changed", "deleted", "same revision", "other type"})
     put(key, R"({"a":"red shoes"})");
-  EXPECT_GT(live->unsaved(index_kind::text), 0u);
+  EXPECT_GT(unsaved(*live, index_kind::text), 0u);
   save();
-  EXPECT_EQ(live->unsaved(index_kind::text), 0u);
+  EXPECT_EQ(unsaved(*live, index_kind::text), 0u);
   EXPECT_EQ(restart(), 5u);
-  EXPECT_EQ(live->unsaved(index_kind::text), 0u);
+  EXPECT_EQ(unsaved(*live, index_kind::text), 0u);
   put("changed", "running");
   put("new", "the shoe");
   values.erase("deleted");
   values.at("same revision").value = blob{"runs"}; // as in a directory that was put together by hand
   values.at("other type").type = media_type::json;
   EXPECT_EQ(restart(), 1u);
-  EXPECT_GT(live->unsaved(index_kind::text), 0u);
+  EXPECT_GT(unsaved(*live, index_kind::text), 0u);
   expect_answers_of_a_rebuild();
 }
 
@@ -256,7 +259,7 @@ TEST_F(saved_text, a_deleted_value_counts_by_its_size) {
   put("a", text);
   save();
   live->erase("a");
-  EXPECT_GE(live->unsaved(index_kind::text), text.size());
+  EXPECT_GE(unsaved(*live, index_kind::text), text.size());
 }
 
 TEST_F(saved_text, a_key_space_that_is_older_than_the_file_has_its_own_answers) {
@@ -269,25 +272,22 @@ TEST_F(saved_text, a_key_space_that_is_older_than_the_file_has_its_own_answers) 
   expect_answers_of_a_rebuild();
 }
 
-TEST_F(saved_text, highlights_during_the_start_leave_no_incomplete_view) {
-  put("z1", "red shoes");
-  put("z2", "red hats");
-  put("a", "red");
-  save();
+TEST_F(saved_text, a_collection_may_change_while_another_is_written_to_the_file) {
+  set_collection({{.prefix = "shop/"}});
   live = empty();
-  ASSERT_TRUE(live->load_text(disk, path));
-  const key_ranges some{{"z"}};
-  live->put("z1", values.at("z1").value, media_type::text, values.at("z1").revision);
-  search_request red;
-  red.query = "red";
-  search_hit hit;
-  hit.key = "z1";
-  hit.value = values.at("z1").value;
-  auto bytes_left = highlight_bytes_max;
-  live->add_highlights(red, hit, bytes_left, &some, &space);
-  fill(*live);
-  drop_unconfirmed(*live);
-  EXPECT_EQ(live->search(red, &some, &space).total, 2u);
+  write_some(500);
+  std::vector<std::string> written;
+  const auto change_the_other = [&](const part_set& next) {
+    EXPECT_NE(next.contains("shop/"), next.contains(""));
+    written.emplace_back(next.contains("shop/") ? "shop/" : "");
+    put(next.contains("shop/") ? "z1" : "shop/1", words(5));
+  };
+  begin_save(*live, index_kind::text);
+  ASSERT_TRUE(save_text(*live, disk, path, {}, {}, change_the_other));
+  end_save(*live, true);
+  EXPECT_EQ(written, (keys{"", "shop/"}));
+  restart();
+  expect_answers_of_a_rebuild();
 }
 
 TEST_F(saved_text, an_engine_with_other_settings_is_rebuilt_and_the_others_are_not) {
@@ -379,7 +379,7 @@ TEST_F(saved_text, damage_is_found) {
   for (int n = 0; n < 200; ++n) {
     disk.set_content(path, n % 2 == 0 ? file : file.substr(0, below(file.size())));
     if (n % 2 == 0) disk.flip_bit(path, below(file.size()), static_cast<unsigned>(below(8)));
-    const auto loaded = empty().load_text(disk, path);
+    const auto loaded = load();
     ASSERT_FALSE(loaded);
     EXPECT_TRUE(loaded.error().code == errc::corrupt || loaded.error().code == errc::foreign);
     EXPECT_NE(loaded.error().detail.find(path), std::string::npos);
@@ -396,15 +396,15 @@ TEST_F(saved_text, damage_with_right_checksums_is_refused_or_does_no_harm) {
       auto& byte = payload[below(payload.size())];
       byte = static_cast<char>(byte ^ 1 << below(8));
     });
-    auto index = empty();
-    if (!index.load_text(disk, path)) {
+    auto loader = load();
+    if (!loader) {
       ++refused;
       continue;
     }
-    fill(index);
-    drop_unconfirmed(index);
+    fill(*loader);
+    auto index = finish(*loader);
     ASSERT_EQ(index.size().documents, values.size());
-    EXPECT_EQ(index.search(request()).code, search_outcome::ok);
+    EXPECT_EQ(search_in(index, request()).code, search_outcome::ok);
     for (const auto& one : values)
       index.erase(one.first);
     while (index.merge_some()) {
@@ -419,15 +419,15 @@ TEST_F(saved_text, a_save_that_fails_or_loses_power_leaves_a_whole_file) {
   save();
   const auto former = disk.content(path);
   write_some(100);
-  const auto unsaved = live->unsaved(index_kind::text);
+  const auto unsaved_before = unsaved(*live, index_kind::text);
   for (const auto op : {file_op::open, file_op::write, file_op::sync, file_op::rename}) {
     disk.fail(op, 1, errc::io_error);
-    live->begin_save(index_kind::text);
-    EXPECT_FALSE(live->save_text(disk, path, {}));
-    live->end_save(false);
+    begin_save(*live, index_kind::text);
+    EXPECT_FALSE(save_text(*live, disk, path, {}));
+    end_save(*live, false);
     EXPECT_EQ(disk.files(), keys{path});
     EXPECT_EQ(disk.content(path), former);
-    EXPECT_EQ(live->unsaved(index_kind::text), unsaved);
+    EXPECT_EQ(unsaved(*live, index_kind::text), unsaved_before);
   }
   pauses giving_up{1'000, [] { throw std::runtime_error("cancelled"); }};
   EXPECT_THROW(save({&giving_up}), std::runtime_error);
@@ -435,9 +435,9 @@ TEST_F(saved_text, a_save_that_fails_or_loses_power_leaves_a_whole_file) {
   expect_answers_of_a_rebuild();
   for (std::uint64_t operations = 0;; ++operations) {
     disk.power_off_after(operations);
-    const bool saved = live->save_text(disk, path, {}).has_value();
+    const bool saved = save_text(*live, disk, path, {}).has_value();
     disk.crash(crash_mode::reorder);
-    EXPECT_TRUE(empty().load_text(disk, path));
+    EXPECT_TRUE(load());
     if (saved) break;
   }
   EXPECT_EQ(restart(), values.size());

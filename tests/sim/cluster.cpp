@@ -33,6 +33,22 @@ raft::settings core_settings(dice& random, bool tight) {
   return s;
 }
 
+/// With these, the few keys of a history make reads go in steps, entries go to the side worker, writes queue
+/// by their work, and the indexer fall behind.
+void choose_tiny_budgets(node_plan& p, dice& random) {
+  using works = std::vector<storage::work_t>;
+  using sizes = std::vector<std::size_t>;
+  p.storage.read_work = random.pick(works{1, 100, 1'000});
+  p.storage.read_steps = random.pick(sizes{1, 4});
+  p.storage.apply_work = random.pick(works{1, 3'000, 20'000});
+  p.has_side_worker = random.one_in(2);
+  p.raft.write_work = {random.pick(works{1'000, 250'000}), random.pick(works{30'000, 20'000'000})};
+  p.indexer.pull_changes = random.pick(sizes{1, 4, 64});
+  p.indexer.scan_bytes = random.pick(sizes{1, 2'000});
+  p.indexer.step_bytes = random.pick(sizes{1, 500});
+  p.indexer.backlog.bytes_max = random.pick(sizes{300, 2'000, 1u << 20});
+}
+
 } // namespace
 
 cluster::cluster(surroundings& around, const scenario& plan) : around_(around), scenario_(plan) {
@@ -114,7 +130,7 @@ node_plan cluster::plan_of(const std::string& name, const std::vector<std::strin
   if (random.one_in(2)) p.reserve_bytes = 128u << 10;
   p.raft = raft_;
   p.storage.events_work = 3; // so that looking for old changes takes many turns
-  p.storage.count_work = 2;
+  if (!random.one_in(4)) choose_tiny_budgets(p, random);
   p.endpoint.bounds = {4'096, 1u << 20, 2u << 20};
   if (scenario_.tight) p.endpoint.client_requests_max = 2;
   if (scenario_.searches) p.model = test::test_model();

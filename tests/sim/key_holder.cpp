@@ -123,6 +123,14 @@ void key_holder::revoke() {
     if (!r) return caller_.pause(retry_ms, [this] { revoke(); });
     if (r->code == outcome::applied) around_.reached("lease revoked");
     ended_ = true;
+    renew_in_vain();
+  });
+}
+
+void key_holder::renew_in_vain() {
+  caller_.ask(renew_leases_request{{lease_}}, timeout_ms, [this](const answer* a) {
+    const auto* r = a != nullptr ? std::get_if<query_result>(&a->body) : nullptr;
+    if (r != nullptr && !r->leases.empty()) return violated("its lease is renewed after it was revoked");
     look();
   });
 }

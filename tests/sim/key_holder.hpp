@@ -6,6 +6,7 @@
 // * A key with a time stays at least so long after the write was sent, by the fastest clock of the nodes.
 // * A lease stays at least its length after its last confirmed renewal was sent, by the clock of the leader
 //   that ends it. All its keys go at one revision, and none is there when a revocation was answered.
+// * No renewal is confirmed after that.
 
 #include "tests/sim/caller.hpp"
 
@@ -32,6 +33,7 @@ private:
   void tend();
   void renew();
   void revoke();
+  void renew_in_vain();
   void look();
   void learn(const query_result& r);
   void learn_refusal(const answer* a);

@@ -2,6 +2,7 @@
 
 #include "actors/backup/uploader_actor.hpp"
 #include "actors/search/embed_worker_actor.hpp"
+#include "actors/side_worker_actor.hpp"
 #include "actors/storage/log_reader_actor.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
@@ -51,7 +52,8 @@ std::vector<child_spec> node::children(const std::shared_ptr<opened_data>& data)
   add_cores(out, data);
   add_links(out);
   if (plan_.model) add_search(out);
-  add_watch_hub(out);
+  for (const auto kind : {storage::watch_kind::plain, storage::watch_kind::filtered})
+    add_watch_hub(out, kind);
   if (archives()) add_uploader(out, *data);
   out.push_back({"client_endpoint", [this](const supervisor_actor&) {
                    parts_->endpoint =
@@ -71,6 +73,7 @@ void node::add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_
                    o.incarnation = incarnation;
                    o.supervisor = boss;
                    o.values = data->values;
+                   if (plan_.has_side_worker) o.side_worker = spawn(part::storage, side_worker_behavior);
                    if (o.values)
                      o.readers.push_back(
                          {spawn(part::log_reader, value_reader_behavior, std::make_shared<node_memory>())});
@@ -258,9 +261,8 @@ void node::add_search(std::vector<child_spec>& out) {
                  }});
   out.push_back({"indexer",
                  [=, this](const supervisor_actor&) {
-                   indexer_options o;
+                   auto o = plan_.indexer;
                    o.model = *plan_.model;
-                   o.pull_bytes = indexes_all_changes_at_once() ? SIZE_MAX : 2 * 1024;
                    o.seed = generation_ * 100 + number_;
                    p->indexer = spawn(part::indexer, indexer_behavior, o, p->storage, p->queries, raft());
                    announce();
@@ -287,17 +289,19 @@ void node::add_uploader(std::vector<child_spec>& out, const opened_data& data) {
        }});
 }
 
-void node::add_watch_hub(std::vector<child_spec>& out) {
+void node::add_watch_hub(std::vector<child_spec>& out, storage::watch_kind kind) {
   auto p = parts_;
-  out.push_back({"watch_hub",
+  out.push_back({kind == storage::watch_kind::plain ? "watch_hub" : "filter_hub",
                  [=, this](const supervisor_actor&) {
                    watch_hub_options o;
                    o.pull_bytes = 2 * 1024;
                    o.limits.recent_bytes_max = 16 * 1024;
                    o.limits.step_bytes = 2 * 1024;
-                   p->watches = spawn(part::watch_hub, watch_hub_behavior, o, p->storage);
-                   caf::anon_send(p->raft, watch_hub_ready{p->watches});
-                   return caf::actor_cast<caf::actor>(p->watches);
+                   o.kind = kind;
+                   auto& hub = p->watches.at(number_of(kind));
+                   hub = spawn(part::watch_hub, watch_hub_behavior, o, p->storage);
+                   caf::anon_send(p->raft, watch_hub_ready{hub, kind});
+                   return caf::actor_cast<caf::actor>(hub);
                  },
                  restarts_of_parts, [this] { around_.reached("watch hub started again"); }});
 }

@@ -81,7 +81,6 @@ void client::attempt() {
   auto r = make_request();
   asked_.insert(r.id);
   waiting_for_ = r.id;
-  has_exact_index_ = to.indexes_all_changes_at_once();
   if (current_) current_->op.node = to.name();
   // From here on the client assumes that its connection, or the node, is gone.
   auto patience = static_cast<std::int64_t>(r.timeout_ms) + around_.random.between(100, 1'000);
@@ -119,7 +118,7 @@ void client::learn(const answer& a) {
       return;
     }
     const auto is_ahead = [r](const search_hit& hit) { return hit.mod_revision > r->indexed_revision; };
-    if (a.id == waiting_for_ && has_exact_index_ && std::ranges::any_of(r->hits, is_ahead))
+    if (std::ranges::any_of(r->hits, is_ahead))
       return around_.check.violated("a search sees a part of a batch: a hit is newer than its index");
     current_->found(current_->op, *r);
     return finish(checkers::outcome_kind::ok);

@@ -55,7 +55,6 @@ private:
   unsigned attempts_ = 0;
   bool in_doubt_ = false; ///< an attempt may have been applied, or may yet be
   bool answer_lost_ = false;
-  bool has_exact_index_ = false; ///< the node of the newest attempt indexes all changes at once
   std::uint64_t last_id_ = 0;
   std::uint64_t waiting_for_ = 0; ///< the newest attempt, unless it has failed
   session_id session_;

@@ -210,7 +210,7 @@ bool node::kill_part(part what) {
     if (handle) caf::anon_send_exit(handle, caf::exit_reason::kill);
   };
   if (what == part::indexer) kill(parts_->indexer);
-  if (what == part::watch_hub) kill(parts_->watches);
+  if (what == part::watch_hub) kill(parts_->watches.front());
   if (what == part::embedder) kill(parts_->embedder);
   if (what == part::worker) kill(parts_->values);
   return true;
@@ -237,7 +237,7 @@ bool node::leads() const {
 
 const storage::state_machine* node::machine() const {
   auto* s = runs() ? state_of<storage_state>(parts_->storage) : nullptr;
-  return s ? s->machine.get() : nullptr;
+  return s && s->own ? s->own->machine.get() : nullptr;
 }
 
 const search::catalog* node::index() const {
@@ -312,7 +312,8 @@ void node::tick() {
   if (const auto& values = parts_->memory->values) values->limit_cache(value_dice.below(4'000));
   caf::anon_send(parts_->raft, t);
   caf::anon_send(parts_->storage, t);
-  caf::anon_send(parts_->watches, t);
+  for (const auto& hub : parts_->watches)
+    caf::anon_send(hub, t);
   if (parts_->indexer) {
     caf::anon_send(parts_->indexer, t);
     caf::anon_send(parts_->embedder, t);

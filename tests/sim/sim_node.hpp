@@ -19,6 +19,7 @@
 #include "tests/support/fault_file.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -48,6 +49,8 @@ struct node_plan {
   std::uint64_t reserve_bytes = 0;
   raft_options raft; ///< without self, incarnation and seed
   storage_options storage;
+  bool has_side_worker = false;
+  indexer_options indexer; ///< without model and seed
   client_endpoint_options endpoint;
   std::optional<embedding_model> model; ///< none: the node does not search
   std::uint64_t segment_bytes = 16u << 10;
@@ -123,8 +126,6 @@ public:
   const storage::state_machine* machine() const;
   /// Null: the node has no index yet.
   const search::catalog* index() const;
-  /// Other nodes take small batches, which may bring values of a later revision.
-  bool indexes_all_changes_at_once() const { return number_ == 0; }
 
   /// The bytes of a complete snapshot, from a file of either kind.
   result<std::string> backup_of(const std::string& snapshot);
@@ -147,7 +148,7 @@ private:
     raft_actor raft;
     peer_identity_actor peer_identity;
     indexer_actor indexer;
-    watch_hub_actor watches;
+    std::array<watch_hub_actor, storage::watch_kinds> watches;
     embedder_actor embedder;
     embed_worker_actor queries;
     embed_worker_actor values;
@@ -159,7 +160,7 @@ private:
   std::vector<child_spec> children(const std::shared_ptr<opened_data>& data);
   void add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_data>& data);
   void add_search(std::vector<child_spec>& out);
-  void add_watch_hub(std::vector<child_spec>& out);
+  void add_watch_hub(std::vector<child_spec>& out, storage::watch_kind kind);
   void add_uploader(std::vector<child_spec>& out, const opened_data& data);
   bool archives() const { return !plan_.raft.backup.target.empty(); }
   raft_workers watched(const raft_workers& real);

@@ -2,6 +2,7 @@
 
 #include "command/codec.hpp"
 #include "search/engine/catalog.hpp"
+#include "search/engine/catalog_search.hpp"
 #include "search/engine/chosen_fields.hpp"
 #include "storage/snapshots/state_hash.hpp"
 #include "tests/actors/fake_model.hpp"
@@ -264,7 +265,7 @@ void world::compare_indexes() {
     for (const auto* query : {"word0", "word1 word2", "alias", "term3", "*"}) {
       search_request asked;
       asked.query = query;
-      if (index->search(asked).hits != model.search(asked).hits)
+      if (search_in(*index, asked).hits != search_in(model, asked).hits)
         return violated("index", n->name() + " answers a search for " + query + " unlike a new index");
     }
     if (!n->machine()->collections().empty()) around_.reached("searches in collections compared");

@@ -26,7 +26,7 @@ TEST(changes, give_each_key_once_as_it_is_now) {
   d.apply(deleting("b"));
   d.apply(command_of(
       {{}, {put_of("x", "1"), put_of("y", "1"), put_of("x", "2"), delete_operation{"absent"}}, {}}));
-  auto all = d.m.changes_after(index_t{0}, SIZE_MAX);
+  auto all = d.m.changes_after({index_t{0}}, SIZE_MAX);
   EXPECT_FALSE(all.behind);
   EXPECT_TRUE(all.complete);
   EXPECT_EQ(all.upto.value, 5u);
@@ -36,33 +36,34 @@ TEST(changes, give_each_key_once_as_it_is_now) {
   EXPECT_EQ(all.items[0].mod_revision.value, 3u);
   EXPECT_FALSE(all.items[1].exists);
   EXPECT_EQ(all.items[2].value.view(), "2");
-  EXPECT_EQ(keys_of(d.m.changes_after(index_t{3}, SIZE_MAX)), (names{"b", "x", "y"}));
-  auto none = d.m.changes_after(index_t{5}, SIZE_MAX);
+  EXPECT_EQ(keys_of(d.m.changes_after({index_t{3}}, SIZE_MAX)), (names{"b", "x", "y"}));
+  auto none = d.m.changes_after({index_t{5}}, SIZE_MAX);
   EXPECT_TRUE(none.complete && none.items.empty());
   EXPECT_EQ(none.upto.value, 5u);
   EXPECT_EQ(none.revision.value, 5u);
-  auto position = d.m.changes_after(index_t{1}, 0);
+  auto position = d.m.changes_after({index_t{1}}, 0);
   EXPECT_TRUE(position.complete && position.items.empty());
   EXPECT_EQ(position.upto.value, 5u);
 }
 
-TEST(changes, come_in_whole_entries) {
+TEST(changes, of_a_large_entry_come_in_parts_and_its_index_is_reached_with_the_last) {
   driver d;
   d.apply(putting("a", "1"));
   d.apply(command_of({{}, {put_of("x", "1"), put_of("y", "1"), put_of("z", "1")}, {}}));
   d.m.apply(d.next(entry_kind::noop, {}));
   d.apply(putting("b", "1"));
   d.apply({{}, {}, open_session{}});
-  auto b = d.m.changes_after(index_t{0}, 1);
-  EXPECT_EQ(keys_of(b), names{"a"});
+  auto b = d.m.changes_after({}, 2);
+  EXPECT_EQ(keys_of(b), (names{"a", "x"}));
   EXPECT_EQ(b.upto.value, 1u);
-  EXPECT_EQ(b.revision.value, 1u);
   EXPECT_FALSE(b.complete);
-  b = d.m.changes_after(b.upto, 1);
-  EXPECT_EQ(keys_of(b), (names{"x", "y", "z"}));
-  EXPECT_EQ(b.upto.value, 2u);
-  EXPECT_EQ(b.revision.value, 2u);
-  b = d.m.changes_after(b.upto, 1);
+  b = d.m.changes_after({b.upto, b.changes_after_upto}, 1);
+  EXPECT_EQ(keys_of(b), names{"y"});
+  EXPECT_EQ(b.upto.value, 1u);
+  b = d.m.changes_after({b.upto, b.changes_after_upto}, 1);
+  EXPECT_EQ(keys_of(b), names{"z"});
+  EXPECT_EQ(b.upto.value, 3u);
+  b = d.m.changes_after({b.upto, b.changes_after_upto}, 1);
   EXPECT_EQ(keys_of(b), names{"b"});
   // The batch is complete although the last entries changed no key.
   EXPECT_EQ(b.upto.value, 5u);
@@ -74,16 +75,16 @@ TEST(changes, limit_the_work_per_batch) {
   driver d;
   for (int i = 0; i < 1'000; ++i)
     d.apply(putting("a", "1"));
-  auto b = d.m.changes_after(index_t{0}, 1'000);
+  auto b = d.m.changes_after({}, 100);
   EXPECT_EQ(b.items.size(), 1u);
   EXPECT_FALSE(b.complete);
-  EXPECT_GT(b.upto.value, 10u);
+  EXPECT_EQ(b.upto.value, 100u);
 }
 
 TEST(changes, are_empty_for_an_index_above_the_applied_one) {
   driver d;
   d.apply(putting("a", "1"));
-  auto b = d.m.changes_after(index_t{7}, SIZE_MAX);
+  auto b = d.m.changes_after({index_t{7}}, SIZE_MAX);
   EXPECT_FALSE(b.behind || b.complete);
   EXPECT_TRUE(b.items.empty());
   EXPECT_EQ(b.upto.value, 7u);
@@ -94,14 +95,14 @@ TEST(changes, contain_embeddings_and_the_model) {
   d.apply(putting("a", "1"));
   d.apply(putting("b", "1"));
   d.apply(setting(embedding_provider::builtin, "m@1", 2));
-  auto b = d.m.changes_after(index_t{2}, SIZE_MAX);
+  auto b = d.m.changes_after({index_t{2}}, SIZE_MAX);
   EXPECT_TRUE(b.complete && b.items.empty());
   EXPECT_EQ(b.embedding,
             (embedding_state{model_id{3}, {embedding_provider::builtin, "m@1", 2, vector_metric::cosine}}));
   EXPECT_EQ(b.pending, 2u);
   EXPECT_EQ(b.vector_revision.value, 0u);
   d.put_embedding(embedded_as("a", 1, 1));
-  b = d.m.changes_after(index_t{3}, SIZE_MAX);
+  b = d.m.changes_after({index_t{3}}, SIZE_MAX);
   ASSERT_EQ(keys_of(b), names{"a"});
   EXPECT_EQ(b.revision.value, 2u);
   EXPECT_EQ(b.items[0].embedding,
@@ -110,21 +111,9 @@ TEST(changes, contain_embeddings_and_the_model) {
   EXPECT_EQ(b.vector_revision.value, 1u);
   // A refused embedding is no change. An accepted one is, even if the same embedding was stored before.
   d.put_embedding(embedded_as("b", 1, 1));
-  EXPECT_TRUE(d.m.changes_after(index_t{4}, SIZE_MAX).items.empty());
+  EXPECT_TRUE(d.m.changes_after({index_t{4}}, SIZE_MAX).items.empty());
   d.put_embedding(embedded_as("a", 1, 2));
-  EXPECT_EQ(keys_of(d.m.changes_after(index_t{5}, SIZE_MAX)), names{"a"});
-}
-
-TEST(changes, have_the_revision_of_entries_that_write_and_embed) {
-  driver d;
-  d.apply(setting(embedding_provider::client, "m@1", 2));
-  d.apply(putting("a", "1"));
-  d.apply(command_of({{}, {embedded_as("a", 1, 1), put_of("b", "1"), embedded_as("b", 0, 1)}, {}}));
-  d.apply(putting(embedded_as("a", 1, 1)));
-  d.apply(putting("c", "1"));
-  EXPECT_EQ(d.m.changes_after(index_t{2}, 1).revision.value, 2u);
-  EXPECT_EQ(d.m.changes_after(index_t{3}, 1).revision.value, 2u);
-  EXPECT_EQ(d.m.changes_after(index_t{4}, 1).revision.value, 3u);
+  EXPECT_EQ(keys_of(d.m.changes_after({index_t{5}}, SIZE_MAX)), names{"a"});
 }
 
 TEST(changes, begin_at_the_index_of_a_loaded_state) {
@@ -132,11 +121,11 @@ TEST(changes, begin_at_the_index_of_a_loaded_state) {
   d.apply(putting("a", "1"));
   d.apply(putting("a", "2"));
   driver copy{*copy_of(d.m)};
-  EXPECT_TRUE(copy.m.changes_after(index_t{1}, SIZE_MAX).behind);
-  EXPECT_TRUE(copy.m.changes_after(index_t{1}, SIZE_MAX).items.empty());
-  EXPECT_TRUE(copy.m.changes_after(index_t{2}, SIZE_MAX).complete);
+  EXPECT_TRUE(copy.m.changes_after({index_t{1}}, SIZE_MAX).behind);
+  EXPECT_TRUE(copy.m.changes_after({index_t{1}}, SIZE_MAX).items.empty());
+  EXPECT_TRUE(copy.m.changes_after({index_t{2}}, SIZE_MAX).complete);
   copy.apply(putting("b", "1"));
-  EXPECT_EQ(keys_of(copy.m.changes_after(index_t{2}, SIZE_MAX)), names{"b"});
+  EXPECT_EQ(keys_of(copy.m.changes_after({index_t{2}}, SIZE_MAX)), names{"b"});
 }
 
 TEST(change_feed, forgets_the_oldest_when_it_has_too_many) {

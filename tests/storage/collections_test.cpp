@@ -191,8 +191,8 @@ TEST(collections, a_scan_returns_the_values_of_a_prefix_in_parts) {
   for (const auto* key : {"a", "b/", "b/1", "b/2", "c"})
     d.apply(putting(key, "v"));
   names found;
-  for (std::optional<std::string> from = ""; from;) {
-    auto part = d.m.scan({"b/", *from}, 1);
+  for (std::optional<std::string> from = "b/"; from;) {
+    auto part = d.m.scan({*from, "b0"}, 1);
     found.push_back(part.items.at(0).key);
     from = part.next;
   }

@@ -157,7 +157,7 @@ TEST(compaction_records, a_held_revision_is_read_after_its_compaction_and_freed_
     d.apply(deleting("k"));
     d.apply(compacting(2));
     free_all(d.m);
-    EXPECT_EQ(hold.run(range_query{}).items.at(0).value.size(), 1'000u);
+    EXPECT_EQ(hold.keys().range(range_query{}, hold.revision()).items.at(0).value.size(), 1'000u);
     EXPECT_EQ(d.m.read_views(), 0u);
   }
   free_all(d.m);

@@ -189,11 +189,12 @@ private:
 
 /// A search index: it holds exactly what the state machine has given it.
 struct follower {
-  index_t after;
+  feed_position after;
   model_id id;
   value_map values;
   std::optional<read_view> rebuilding;
   bool lost = true;
+  std::set<std::string> given_early = {}; ///< These have come before the rest of their entry.
 
   void apply(const key_change& item) {
     if (!item.exists)
@@ -204,12 +205,12 @@ struct follower {
 };
 
 void pull(follower& f, const state_machine& m, const model& expected, generator& random) {
-  auto batch = m.changes_after(f.after, random.below(2) == 0 ? 1 : 1 + random.below(5'000));
+  auto batch = m.changes_after(f.after, random.below(2) == 0 ? 1 : 1 + random.below(40));
   ASSERT_FALSE(batch.behind);
   ASSERT_LE(batch.upto, m.applied());
-  ASSERT_EQ(batch.revision, expected.revisions.at(batch.upto.value));
+  ASSERT_EQ(batch.revision, expected.revision);
   std::set<std::string> due, given;
-  for (auto i = f.after.value + 1; i <= batch.upto.value; ++i)
+  for (auto i = f.after.index.value + 1; i <= batch.upto.value; ++i)
     due.insert(expected.touched.at(i).begin(), expected.touched.at(i).end());
   if (batch.embedding.id != f.id)
     for (auto& [key, v] : f.values)
@@ -219,8 +220,13 @@ void pull(follower& f, const state_machine& m, const model& expected, generator&
     ASSERT_TRUE(given.insert(item.key).second);
     f.apply(item);
   }
-  ASSERT_EQ(given, due);
-  f.after = batch.upto;
+  if (batch.changes_after_upto == 0 && f.after.changes == 0) {
+    ASSERT_EQ(given, due);
+  }
+  given.merge(f.given_early);
+  ASSERT_TRUE(std::ranges::includes(given, due));
+  f.given_early = batch.changes_after_upto != 0 ? given : std::set<std::string>{};
+  f.after = {batch.upto, batch.changes_after_upto};
   ASSERT_EQ(batch.complete, batch.upto == m.applied());
   ASSERT_EQ(batch.embedding, expected.embedding);
   ASSERT_EQ(batch.failed, expected.failed());
@@ -238,7 +244,7 @@ void follow(follower& f, state_machine& m, const model& expected, generator& ran
     if (!f.rebuilding) return;
     f.lost = false;
     f.values.clear();
-    f.after = f.rebuilding->meta().index;
+    f.after = {f.rebuilding->meta().index};
     f.id = f.rebuilding->embedding().id;
   }
   if (!f.rebuilding) return pull(f, m, expected, random);

@@ -215,8 +215,11 @@ TEST(deleted_keys, are_skipped_by_partitions_where_no_read_can_see_them) {
           const auto end = key(range.second);
           std::uint64_t found = 0;
           scan_budget budget;
-          scan_range(*space, key_span::range(start, end), revision_t{at}, reverse, budget,
-                     [&](std::string_view, const version&) { return ++found > 0; });
+          range_cursor cursor{key_span::range(start, end), revision_t{at}, reverse};
+          for (bool is_over = false; !is_over;) {
+            work_budget step{100 * work::of_visit};
+            is_over = cursor.advance(*space, budget, step, [&](auto, const version&) { return ++found > 0; });
+          }
           EXPECT_EQ(found, scanned(*space, start, end, revision_t{at})) << start << " at " << at;
         }
 

@@ -2,11 +2,13 @@
 // transaction, and at its limits.
 
 #include "storage/snapshots/state_hash.hpp"
+#include "storage/state/long_read.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <list>
 #include <map>
 #include <tuple>
 
@@ -225,8 +227,12 @@ protected:
     return keys;
   }
   void expect_same_query(const range_operation& op, reference expected) {
-    const auto found = d.m.run(range_query{op.start, op.end, *op.limit, 1'000, op.keys_only, op.reverse,
-                                           op.at, count_mode::none, op.sort, op.filter});
+    range_query page{op.start,   op.end, *op.limit,        1'000,   op.keys_only,
+                     op.reverse, op.at,  count_mode::none, op.sort, op.filter};
+    const auto found = d.m.run(page);
+    page.count = count_mode::only;
+    begun.push_back({{d.m, page, 0, nullptr}, d.m.run(page)});
+    step_reads(1);
     const auto wanted = expected.run(op);
     ASSERT_EQ(found.code == query_outcome::ok, expected.code == outcome::applied);
     if (found.code != query_outcome::ok) return;
@@ -234,7 +240,24 @@ protected:
     EXPECT_EQ(found.more, std::get<range_result>(wanted).more);
   }
 
+  /// A read that has begun, and the result that the same request had at that moment.
+  struct begun_read {
+    long_read read;
+    long_read::result expected;
+  };
+  /// Gives each read a step, and compares those that end. Returns how many go on.
+  std::size_t step_reads(work_t work) {
+    std::erase_if(begun, [&](begun_read& one) {
+      work_budget step{work};
+      const auto found = one.read.advance(d.m, step);
+      EXPECT_TRUE(!found || *found == one.expected);
+      return found.has_value();
+    });
+    return begun.size();
+  }
+
   driver d;
+  std::list<begun_read> begun;
 };
 
 TEST_F(rich_transaction, agrees_with_a_model) {
@@ -244,6 +267,7 @@ TEST_F(rich_transaction, agrees_with_a_model) {
   std::vector<values> history(1);
   std::vector<std::vector<std::string>> orders(1);
   std::map<outcome, int> codes;
+  std::size_t interrupted = 0;
   for (int step = 0; step < 3'000 && !HasFailure(); ++step) {
     SCOPED_TRACE(step);
     choose.newest = history.size() - 1;
@@ -261,7 +285,8 @@ TEST_F(rich_transaction, agrees_with_a_model) {
     ++codes[r.code];
     ASSERT_EQ(decode_result(encode_result(r)).value(), r);
     if (t.only_reads()) {
-      EXPECT_EQ(d.m.read(t, *d.m.access().rights_of(anonymous_caller)), r);
+      begun.push_back({{d.m, std::make_shared<const transaction>(t)}, r});
+      interrupted += step_reads(1);
     }
     if (r.code != outcome::applied) continue;
     EXPECT_EQ((transaction_result{r.succeeded, r.results}), wanted);
@@ -275,6 +300,7 @@ TEST_F(rich_transaction, agrees_with_a_model) {
     if (choose.one_in(20)) d.apply(compacting(choose.revision().value));
     d.m.compact_some(choose.below(9));
     if (choose.one_in(30)) {
+      step_reads(work::unlimited);
       const auto digest = digest_of(d.m);
       d.m = copy_of(d.m, 1 + choose.below(300)).value();
       ASSERT_EQ(digest_of(d.m), digest);
@@ -286,6 +312,7 @@ TEST_F(rich_transaction, agrees_with_a_model) {
   for (const auto code : {outcome::applied, outcome::key_absent, outcome::lease_unknown,
                           outcome::revision_compacted, outcome::revision_in_future})
     EXPECT_GT(codes[code], 0);
+  EXPECT_GT(interrupted, 0U);
   d.apply(compacting(d.m.revision().value));
   d.m.compact_some(SIZE_MAX);
   EXPECT_EQ(d.m.history_bytes(), 0U);

@@ -166,7 +166,7 @@ TEST(state_delete_range, tells_the_indexes_and_forgets_vectors) {
   EXPECT_EQ(d.waiting(), (names{"a", "b/2"}));
   const auto before = d.m.applied();
   d.apply(command_of({{}, {put_of("b/new", "v"), delete_range_operation{"b/", "b0"}}, {}}));
-  auto batch = d.m.changes_after(before, SIZE_MAX);
+  auto batch = d.m.changes_after({before}, SIZE_MAX);
   names changed;
   for (auto& item : batch.items) {
     changed.push_back(item.key);
@@ -188,7 +188,7 @@ TEST(state_delete_range, the_largest_one_is_complete_in_the_feed) {
   fill(d, "k", limits::deleted_range_keys_max, size);
   const auto before = d.m.applied();
   EXPECT_EQ(deleted_by(d.apply(clearing("k", "l"))), limits::deleted_range_keys_max);
-  auto batch = d.m.changes_after(before, SIZE_MAX);
+  auto batch = d.m.changes_after({before}, SIZE_MAX);
   EXPECT_FALSE(batch.behind);
   EXPECT_EQ(batch.items.size(), limits::deleted_range_keys_max);
 }

@@ -194,7 +194,7 @@ TEST_F(ends, expired_keys_leave_the_index_at_their_revision) {
   const auto before = d.m.applied();
   d.time_ms = 2'000;
   d.apply(expiring(2'000));
-  auto batch = d.m.changes_after(before, SIZE_MAX);
+  auto batch = d.m.changes_after({before}, SIZE_MAX);
   ASSERT_EQ(batch.items.size(), 1u);
   EXPECT_FALSE(batch.items[0].exists);
   EXPECT_EQ(batch.revision, d.m.revision());

@@ -46,11 +46,29 @@ refusal held_too_long() {
   return why;
 }
 
+refusal queued_too_long(const raft_context& ctx) {
+  if (!ctx.has_leader()) return no_leader_known(ctx);
+  auto why = overloaded();
+  why.detail = "earlier costly writes have taken all of its time; the request was not applied";
+  return why;
+}
+
+/// Most commands are puts and deletes of so few bytes that they are light whatever they contain.
+bool is_plain_and_small(std::string_view command) {
+  constexpr std::size_t bytes_max = 2 << 10;
+  return command.size() <= bytes_max && level_needed(command) < levels::range_deletion;
+}
+
+costly_writes::estimate estimate_of(const raft_context& ctx, const command& c, std::size_t bytes) {
+  // The storage actor would have to decode it once more, only to find it costly.
+  constexpr std::size_t estimated_bytes_max = 32 << 10;
+  const auto work = storage::work_of(c, bytes, ctx.facts.has_model || ctx.facts.collections.has_models());
+  return work || bytes <= estimated_bytes_max ? work : ctx.options.write_work.window;
+}
+
 /// As pending_write::computed_bytes. Only the state knows how large the values are.
-std::size_t computed_bytes_of(std::string_view command) {
-  if (level_needed(command) < levels::rich_transactions) return 0;
-  const auto decoded = decode_command(command);
-  const auto* t = decoded ? std::get_if<transaction>(&decoded->body) : nullptr;
+std::size_t computed_bytes_of(const command& c) {
+  const auto* t = std::get_if<transaction>(&c.body);
   if (!t) return 0;
   std::size_t bytes = 0;
   for_each_operation(*t, [&]<class Op>(const Op& op) {
@@ -85,7 +103,8 @@ std::size_t shares_of_room(const membership& all, const node_id& self) {
 } // namespace
 
 client_writes::client_writes(raft_context& ctx)
-    : ctx_(ctx), pending_(ctx.options.writes_max, ctx.options.writes_bytes_max) {}
+    : ctx_(ctx), pending_(ctx.options.writes_max, ctx.options.writes_bytes_max),
+      costly_(ctx.options.write_work) {}
 
 void client_writes::accept(const request& r, const write_request& w, const answer_sink_actor& caller) {
   // Judged by the level of the cluster, not of this node's version: every member applies the entry.
@@ -103,16 +122,62 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.id = r.id;
   p.command = r.from.caller && level >= levels::access_control ? with_author(command.view(), r.from.caller)
                                                                : std::move(command);
-  p.computed_bytes = computed_bytes_of(w.command.view());
+  costly_writes::estimate work = 0;
+  if (!is_plain_and_small(w.command.view()))
+    if (const auto decoded = decode_command(w.command.view())) {
+      p.computed_bytes = computed_bytes_of(*decoded);
+      work = estimate_of(ctx_, *decoded, w.command.size());
+    }
   p.warnings = w.warnings;
   p.warns_of_vectors = w.checks == checked_vectors::all;
   p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
-  p.never_held = pending_.would_hold(p) && !could_grow(p.command);
+  const bool queues = costly_.must_wait(work, pending_.charges());
+  if (queues) {
+    p.state = pending_write::phase::queued;
+  } else {
+    p.charge = costly_.charge_of(work);
+    p.never_held = pending_.would_hold(p) && !could_grow(p.command);
+  }
   const auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{});
   if (!number) return ctx_.answers.refuse(caller, r.id, overloaded());
-  accepted_.push_back(*number);
+  if (queues)
+    costly_.add(*number, work);
+  else
+    accepted_.push_back(*number);
+}
+
+/// The write gets a new number, because the state refuses one that too many later proposals have passed.
+void client_writes::admit(costly_writes::admitted next) {
+  auto w = pending_.remove(next.number).value();
+  w.state = pending_write::phase::waiting;
+  w.charge = next.charge;
+  w.never_held = pending_.would_hold(w) && !could_grow(w.command);
+  const auto caller = w.caller;
+  const auto id = w.id;
+  if (const auto number = pending_.add(std::move(w), ctx_.core ? ctx_.core->commit() : index_t{}, true))
+    accepted_.push_back(*number);
+  else
+    ctx_.answers.refuse(caller, id, overloaded());
+}
+
+void client_writes::admit_queued() {
+  if (costly_.empty()) return;
+  while (const auto next = costly_.admit_next(pending_.charges())) {
+    admit(*next);
+    submit(std::exchange(accepted_, {})); // One that is refused leaves its room at once.
+  }
+  work_request asked{{}, ctx_.options.write_work.window};
+  for (const auto number : costly_.to_estimate())
+    asked.commands.push_back(pending_.find(number)->command);
+  if (!asked.commands.empty()) ctx_.out.send(std::move(asked));
+}
+
+void client_writes::estimated(const work_estimates& found) {
+  for (const auto number : costly_.estimated(found.of_commands))
+    admit({number, 0});
+  submit_accepted();
 }
 
 void client_writes::submit_accepted() {
@@ -130,6 +195,7 @@ void client_writes::submit_held() {
       ctx_.memory.room(ctx_.core ? shares_of_room(ctx_.core->members(), ctx_.options.self) : 1));
   for (auto released = pending_.release_held(); !released.empty(); released = pending_.release_held())
     submit(released);
+  admit_queued();
 }
 
 void client_writes::submit(const std::vector<std::uint64_t>& numbers) {
@@ -147,7 +213,7 @@ void client_writes::propose(const std::vector<std::uint64_t>& numbers) {
     std::vector<raft::proposal> batch;
     for (std::size_t bytes = 0; next < numbers.size() && bytes < batch_bytes; ++next) {
       auto* w = pending_.find(numbers[next]);
-      if (!w || w->state == pending_write::phase::held) continue;
+      if (!w || !w->has_room()) continue;
       if (auto reached = limit_for(ctx_, w->command); reached != resource_limit::none) {
         refuse_if_resolved(numbers[next], reached);
         continue;
@@ -183,7 +249,7 @@ void client_writes::forward(const std::vector<std::uint64_t>& numbers, const con
   std::size_t total = 0;
   for (auto number : numbers) {
     auto* w = pending_.find(number);
-    if (!w || w->state == pending_write::phase::held) continue;
+    if (!w || !w->has_room()) continue;
     if (total > forward_bytes) break; // the rest is still waiting, and submitted again soon
     if (bytes >= batch_bytes) {
       out.messages.emplace_back(forward_proposals{ctx_.core->term(), {}});
@@ -237,7 +303,7 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     else if (result.code == outcome::drops_vectors) // older clients can cause this outcome, but not decode it
       ctx_.answers.refuse(w->caller, w->id, not_possible(std::string{explain_refusal(result.code)->text}));
     else
-      ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
+      paced_.answer_write(*w, std::move(result));
   }
   submit_held();
 }
@@ -251,8 +317,12 @@ void client_writes::add_warnings(const write_warnings& found, command_result& re
 }
 
 void client_writes::refuse_overdue() {
-  for (auto& [w, not_applied] : pending_.remove_overdue(ctx_.now_ms)) {
-    if (w.state == pending_write::phase::held)
+  paced_.answer_overdue();
+  for (auto& [w, not_applied, number] : pending_.remove_overdue(ctx_.now_ms)) {
+    costly_.remove(number);
+    if (w.state == pending_write::phase::queued)
+      ctx_.answers.refuse(w.caller, w.id, queued_too_long(ctx_));
+    else if (w.state == pending_write::phase::held)
       ctx_.answers.refuse(w.caller, w.id, held_too_long());
     else
       ctx_.answers.refuse(w.caller, w.id, not_applied ? no_leader_known(ctx_) : outcome_unknown());

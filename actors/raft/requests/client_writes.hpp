@@ -5,6 +5,8 @@
 // them.
 
 #include "actors/raft/raft_context.hpp"
+#include "actors/raft/requests/costly_writes.hpp"
+#include "actors/raft/requests/paced_answers.hpp"
 #include "actors/raft/requests/pending_writes.hpp"
 
 #include <utility>
@@ -28,6 +30,9 @@ public:
   void forward_refused(const forward_refusal& r);
   /// Answers the writes of this process among the applied entries. `results`: by proposal number.
   void applied(std::vector<std::pair<std::uint64_t, command_result>>& results);
+  /// Takes the answer to a work_request.
+  void estimated(const work_estimates& found);
+  paced_answers& paced() { return paced_; }
   /// Refuses the writes whose deadline has passed.
   void refuse_overdue();
 
@@ -37,6 +42,8 @@ public:
 private:
   void submit(const std::vector<std::uint64_t>& numbers);
   void submit_held();
+  void admit(costly_writes::admitted next);
+  void admit_queued();
   void propose(const std::vector<std::uint64_t>& numbers);
   void forward(const std::vector<std::uint64_t>& numbers, const connected_peer& leader);
   void add_warnings(const write_warnings& found, command_result& result);
@@ -44,6 +51,8 @@ private:
 
   raft_context& ctx_;
   pending_writes pending_;
+  costly_writes costly_;
+  paced_answers paced_{ctx_};
   std::vector<std::uint64_t> accepted_; ///< since the last submit_accepted()
   warning_counts warned_{};
 };

@@ -21,13 +21,17 @@ std::uint64_t pending_writes::next_number(index_t committed) const {
   return std::max(next, first);
 }
 
-std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t committed) {
+std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t committed, bool was_queued) {
   if (writes_.size() >= count_max_ || (bytes_ != 0 && bytes_ + w.command.size() > bytes_max_))
     return std::nullopt;
   auto number = next_number(committed);
   if (proposal_number::index_before(number) > committed) return std::nullopt;
-  if (would_hold(w)) {
-    if (!held_.empty() && held_bytes_ + w.command.size() > room_.held_bytes) return std::nullopt;
+  if (w.state == pending_write::phase::queued) {
+    if (held_bytes_ != 0 && held_bytes_ + w.command.size() > room_.held_bytes) return std::nullopt;
+    held_bytes_ += w.command.size();
+  } else if (would_hold(w)) {
+    if (!was_queued && !held_.empty() && held_bytes_ + w.command.size() > room_.held_bytes)
+      return std::nullopt;
     w.state = pending_write::phase::held;
     held_.insert(number);
     held_bytes_ += w.command.size();
@@ -35,6 +39,7 @@ std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t commit
     computed_bytes_ += w.computed_bytes;
   }
   bytes_ += w.command.size();
+  charges_ += w.charge;
   writes_.emplace(number, std::move(w));
   last_number_ = number;
   renew_ = false;
@@ -64,7 +69,8 @@ std::vector<std::uint64_t> pending_writes::release_held() {
 
 void pending_writes::forget(std::uint64_t number, const pending_write& w) {
   bytes_ -= w.command.size();
-  if (w.state == pending_write::phase::held) {
+  charges_ -= w.charge;
+  if (!w.has_room()) {
     held_.erase(number);
     held_bytes_ -= w.command.size();
   } else {
@@ -97,7 +103,7 @@ std::vector<std::uint64_t> pending_writes::waiting() const {
 
 void pending_writes::leader_lost() {
   for (auto& [number, w] : writes_)
-    if (w.state != pending_write::phase::held) w.state = pending_write::phase::waiting;
+    if (w.has_room()) w.state = pending_write::phase::waiting;
 }
 
 bool pending_writes::is_overdue(pending_write& w, std::int64_t now_ms) {
@@ -116,7 +122,7 @@ std::vector<pending_writes::overdue_write> pending_writes::remove_overdue(std::i
     }
     forget(i->first, i->second);
     bool not_applied = i->second.unresolved_attempts == 0 || deliberately(bug::unresolved_called_refused);
-    out.push_back({std::move(i->second), not_applied});
+    out.push_back({std::move(i->second), not_applied, i->first});
     i = writes_.erase(i);
   }
   return out;

@@ -5,6 +5,7 @@
 
 #include "base/deadline.hpp"
 #include "messages/requests.hpp"
+#include "storage/state/work.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -16,6 +17,7 @@ namespace troupe {
 
 struct pending_write {
   enum class phase {
+    queued,   ///< in costly_writes
     held,     ///< until there is room for it, and for those before it
     waiting,  ///< for a leader to be known
     proposed, ///< in this node's log
@@ -30,7 +32,8 @@ struct pending_write {
   std::shared_ptr<const write_warnings> warnings; ///< for the answer; null: none
   bool of_member = false;                         ///< its caller is member_caller
   bool warns_of_vectors = false; ///< that were not accepted, because its caller does not see their results
-  bool never_held = false;                        ///< it cannot grow the state, and may make room
+  bool never_held = false;       ///< it cannot grow the state, and may make room
+  storage::work_t charge = 0;    ///< as in costly_writes; 0 while it is queued
   phase state = phase::waiting;
   /// How often the write was put into a log or sent to a leader and not refused there. While it is not 0, the
   /// write may be applied, now or later. Proposing it again is harmless: every node applies a proposal id
@@ -38,6 +41,9 @@ struct pending_write {
   unsigned unresolved_attempts = 0;
   deadline no_leader; ///< refused if it is neither proposed nor sent by then
   deadline due;
+
+  /// Whether it may be proposed.
+  bool has_room() const { return state != phase::queued && state != phase::held; }
 };
 
 /// What the node's memory allows at the moment. One write may exceed each, unless `bytes` is 0.
@@ -56,8 +62,9 @@ public:
       : count_max_(count_max), bytes_max_(bytes_max) {}
 
   /// Returns the new write's number (base/proposal_number.hpp), or none when the table is full. `committed`:
-  /// an index up to which the log is known to be committed.
-  std::optional<std::uint64_t> add(pending_write w, index_t committed);
+  /// an index up to which the log is known to be committed. A write that `was_queued` has had its place among
+  /// the held bytes, and keeps it.
+  std::optional<std::uint64_t> add(pending_write w, index_t committed, bool was_queued = false);
   /// The replicated state no longer remembers which of the numbers in use were applied: the next write gets a
   /// number from the newest committed index, also while others are outstanding.
   void renew_numbers() { renew_ = true; }
@@ -82,11 +89,14 @@ public:
   struct overdue_write {
     pending_write write;
     bool not_applied; ///< certain: it was not and will not be applied
+    std::uint64_t number;
   };
   /// Removes and returns the writes that have to be answered now without a result.
   std::vector<overdue_write> remove_overdue(std::int64_t now_ms);
 
   std::size_t size() const { return writes_.size(); }
+  /// The sum of pending_write::charge.
+  storage::work_t charges() const { return charges_; }
 
 private:
   static bool is_overdue(pending_write& w, std::int64_t now_ms);
@@ -99,7 +109,8 @@ private:
   std::size_t bytes_max_;
   write_room room_;
   std::size_t bytes_ = 0;
-  std::size_t held_bytes_ = 0;     ///< of these
+  std::size_t held_bytes_ = 0; ///< of these, the writes that are queued or held
+  storage::work_t charges_ = 0;
   std::size_t computed_bytes_ = 0; ///< of the writes that are not held
   std::set<std::uint64_t> held_;
   std::uint64_t last_number_ = 0;

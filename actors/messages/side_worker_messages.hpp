@@ -1,0 +1,26 @@
+#pragma once
+
+// Messages of a side worker, which does the long jobs of an actor that shares its thread with consensus.
+// They stay within a node.
+
+#include <caf/allowed_unsafe_message_type.hpp>
+#include <caf/typed_actor.hpp>
+
+#include <functional>
+
+namespace troupe {
+
+/// Work that sends no message. Its sender must not touch what it uses until the answer has come.
+struct long_job {
+  std::function<void()> run;
+};
+struct long_job_done {};
+
+using side_worker_actor = caf::typed_actor<
+    // from storage, or from a client endpoint
+    caf::replies_to<long_job>::with<long_job_done>>;
+
+} // namespace troupe
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::long_job)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::long_job_done)

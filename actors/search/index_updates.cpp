@@ -1,0 +1,174 @@
+#include "actors/search/index_updates.hpp"
+
+#include "actors/search/index_changes.hpp"
+#include "command/query.hpp"
+#include "messages/turn_times.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+namespace {
+
+/// Of the keys of the index that one portion of a lost range is compared with.
+constexpr std::size_t compared_keys_max = 2'000;
+
+backlog_limits limits_of(const indexer_options& options) {
+  auto limits = options.backlog;
+  if (const auto memory = options.memory->limit(); memory != 0)
+    limits.bytes_max = std::min<std::size_t>(limits.bytes_max, memory / 16);
+  limits.congested_bytes = std::min(limits.congested_bytes, limits.bytes_max / 4);
+  return limits;
+}
+
+} // namespace
+
+void index_updates::reset(index_progress reached) {
+  const auto& options = context_.options();
+  context_.backlog = index_backlog{limits_of(options), options.scope.synonyms_key, context_.index().table(),
+                                   std::move(reached)};
+  ++resets_;
+  stepping_.clear();
+  portion_.reset();
+  is_fetching_ = false;
+  report_congestion();
+}
+
+void index_updates::settings_changed(const std::function<bool(std::string_view)>& has_outdated_vectors) {
+  context_.backlog.use(context_.index().table(), has_outdated_vectors);
+  // The rebuild may have begun again, with an engine that lacks the first values of this portion.
+  if (portion_) portion_->of_rebuild.reset();
+}
+
+std::optional<planned_scan> index_updates::next_scan() const {
+  if (portion_) return std::nullopt;
+  const auto rebuild = context_.index().next_scan();
+  if (const auto lost = context_.backlog.next_lost(); lost && (!rebuild || rebuild_was_last_))
+    return planned_scan{*lost};
+  if (!rebuild) return std::nullopt;
+  return planned_scan{{std::max(rebuild->prefix, rebuild->from), prefix_end(rebuild->prefix)}, rebuild};
+}
+
+/// The keys that only the index has were deleted.
+void index_updates::add_compared(const key_ranges::range& asked, storage::scanned_values found,
+                                 const change_queue::ticket& ticket) {
+  key_ranges::range keys{asked.start, found.next.value_or(asked.end)};
+  auto indexed = context_.index().first_keys(keys, compared_keys_max);
+  auto& states = found.items;
+  if (indexed.size() == compared_keys_max) {
+    keys.end = indexed.back() + '\0';
+    std::erase_if(states, [&](const storage::key_change& one) { return one.key >= keys.end; });
+  }
+  const auto existing = static_cast<std::ptrdiff_t>(states.size());
+  for (auto& key : indexed)
+    if (!std::ranges::binary_search(states.begin(), states.begin() + existing, key, {},
+                                    &storage::key_change::key))
+      states.emplace_back().key = std::move(key);
+  context_.backlog.add_compared(keys, std::move(states), ticket);
+}
+
+void index_updates::add(storage::change_batch& batch, const std::optional<planned_scan>& scan) {
+  auto& backlog = context_.backlog;
+  const bool had_lost = backlog.has_lost();
+  const auto overflows = backlog.overflows();
+  if (batch.behind) backlog.lose_all();
+  backlog.add(std::move(batch.items));
+  if (!had_lost && (backlog.overflows() != overflows || (batch.behind && !batch.is_of_snapshot)))
+    spdlog::warn(
+        "indexer: too many changes wait to be indexed; comparing their keys with the key space instead");
+  is_fetching_ = !batch.complete;
+  if (!scan) return;
+  auto found = std::move(batch.scanned).value_or(storage::scanned_values{});
+  const auto ticket = std::make_shared<const bool>();
+  portion_ = {ticket, scan->of_rebuild, found.next};
+  rebuild_was_last_ = scan->of_rebuild.has_value();
+  if (scan->of_rebuild)
+    backlog.add(std::move(found.items), ticket);
+  else
+    add_compared(scan->keys, std::move(found), ticket);
+}
+
+void index_updates::close(index_progress reached) {
+  auto& backlog = context_.backlog;
+  backlog.close(std::move(reached));
+  // A few changes are indexed before the searches that have waited for this batch go on.
+  auto room = context_.options().step_bytes;
+  const auto resets = resets_;
+  for (const auto& queue : backlog.ready_queues()) {
+    if (resets != resets_) return;
+    if (!stepping_.insert(queue).second) continue;
+    const auto bytes = backlog.bytes_in(queue);
+    if (bytes > room) {
+      step_later(queue);
+      continue;
+    }
+    room -= bytes;
+    step(queue);
+  }
+  report_congestion();
+  // Its values may all have been lost, or there were none.
+  if (portion_ && portion_->ticket.expired())
+    context_.change(
+        [this](search::catalog& index) {
+          if (end_portion(index)) on_.indexed();
+        },
+        [] { return search::part_set{}; });
+}
+
+void index_updates::resume() {
+  for (const auto& queue : context_.backlog.ready_queues())
+    if (stepping_.insert(queue).second) step_later(queue);
+}
+
+void index_updates::step_later(const std::string& queue) {
+  context_.later([this, queue, resets = resets_] {
+    if (resets != resets_) return;
+    if (is_fetching_)
+      stepping_.erase(queue); // It goes on when the batches are complete.
+    else
+      step(queue);
+  });
+}
+
+void index_updates::step(const std::string& queue) {
+  context_.change(
+      [this, queue, resets = resets_](search::catalog& index) {
+        if (resets == resets_) index_some(index, queue);
+      },
+      [this, queue] { return context_.index().parts_changed_by(queue); });
+}
+
+void index_updates::index_some(search::catalog& index, const std::string& queue) {
+  auto next = context_.backlog.take(queue, context_.options().step_bytes);
+  if (!next.changes.empty())
+    name_turn([first = next.changes.front().key, count = next.changes.size()] {
+      return "indexing " + std::to_string(count) + " changes, the first of " + quoted_key(first);
+    });
+  if (!index_changes{index, memory_}.put_all(next.changes)) return on_.out_of_memory();
+  if (context_.backlog.is_ready(queue))
+    step_later(queue);
+  else
+    stepping_.erase(queue);
+  context_.want_merge();
+  report_congestion();
+  if (end_portion(index) || next.ends_group) on_.indexed();
+}
+
+/// Returns whether the portion of a scan has just left the backlog.
+bool index_updates::end_portion(search::catalog& index) {
+  if (!portion_ || !portion_->ticket.expired()) return false;
+  const auto ended = *std::exchange(portion_, std::nullopt);
+  if (ended.of_rebuild) index.scanned(*ended.of_rebuild, ended.next);
+  context_.want_merge();
+  return true;
+}
+
+void index_updates::report_congestion() {
+  if (congested_.empty() && context_.backlog.empty()) return;
+  auto now = context_.backlog.congested();
+  if (now == congested_) return;
+  congested_ = std::move(now);
+  context_.on_congestion(context_.backlog.keys_of(congested_));
+}
+
+} // namespace troupe

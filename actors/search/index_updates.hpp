@@ -1,0 +1,72 @@
+#pragma once
+
+// Indexes the backlog, a step at a time. The collections take turns, and each step waits at the gate only for
+// the searches of its own collection. It also says which values have to be scanned: those of a collection
+// that is being rebuilt, and those whose changes were lost.
+
+#include "actors/messages/storage_messages.hpp"
+#include "actors/search/index_memory.hpp"
+#include "actors/search/indexer_context.hpp"
+
+#include <set>
+
+namespace troupe {
+
+/// Values that the next request for changes asks for too.
+struct planned_scan {
+  key_ranges::range keys;
+  std::optional<search::scan_position> of_rebuild = {}; ///< none: the keys are lost
+};
+
+class index_updates {
+public:
+  struct handlers {
+    std::function<void()> indexed;       ///< A group of changes, or the portion of a scan, is indexed.
+    std::function<void()> out_of_memory; ///< The index lacks changes now, and has to go.
+  };
+
+  /// The first two arguments have to live as long.
+  index_updates(indexer_context& context, index_memory& memory, handlers on)
+      : context_(context), memory_(memory), on_(std::move(on)) {}
+
+  /// Forgets all changes. The index has those up to `reached`.
+  void reset(index_progress reached);
+  /// Call it with a change of the whole index, after that has got other collections or another model.
+  void settings_changed(const std::function<bool(std::string_view)>& has_outdated_vectors);
+  /// Returns nothing while the last portion is not indexed.
+  std::optional<planned_scan> next_scan() const;
+  /// Takes the changes of a batch, and the values that `scan` has asked for.
+  void add(storage::change_batch& batch, const std::optional<planned_scan>& scan);
+  /// The batches so far have all changes up to here. Indexes a little of them at once.
+  void close(index_progress reached);
+  /// Goes on with the queues that have waited for a search.
+  void resume();
+
+private:
+  /// The portion of a scan that waits in the backlog.
+  struct portion {
+    std::weak_ptr<const void> ticket;
+    std::optional<search::scan_position> of_rebuild;
+    std::optional<std::string> next;
+  };
+
+  void add_compared(const key_ranges::range& asked, storage::scanned_values found,
+                    const change_queue::ticket& ticket);
+  void step_later(const std::string& queue);
+  void step(const std::string& queue);
+  void index_some(search::catalog& index, const std::string& queue);
+  bool end_portion(search::catalog& index);
+  void report_congestion();
+
+  indexer_context& context_;
+  index_memory& memory_;
+  handlers on_;
+  std::uint64_t resets_ = 0;
+  std::set<std::string> stepping_; ///< These queues have a step on its way.
+  std::optional<portion> portion_;
+  bool rebuild_was_last_ = false; ///< Rebuilds and lost keys take turns.
+  bool is_fetching_ = false;      ///< Further changes are on their way, and searches may be waiting for them.
+  std::vector<std::string> congested_;
+};
+
+} // namespace troupe

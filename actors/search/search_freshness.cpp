@@ -1,0 +1,45 @@
+#include "actors/search/search_freshness.hpp"
+
+#include "command/several_searches.hpp"
+#include "search/engine/catalog_selection.hpp"
+
+namespace troupe {
+
+/// A listing counts the values of the collections that it shows.
+key_ranges search_freshness::keys_of(const routed_search& s) const {
+  const auto* rights = access_.rights_of(s.caller);
+  if (rights == nullptr || s.is_probe) return {};
+  const auto& index = context_.index();
+  if (s.listing && s.listing->name.empty()) return rights->read;
+  if (s.listing) {
+    const auto* named = index.table().named(s.listing->name);
+    return named != nullptr ? rights->read.with_prefix(named->settings.prefix) : key_ranges{};
+  }
+  if (s.request.further.empty()) return keys_read_by(index, s.request, rights->read);
+  std::vector<key_ranges::range> all;
+  for (std::size_t i = 0; i < search_count(s.request); ++i) {
+    const auto own = keys_read_by(index, search_at(s.request, i), rights->read);
+    all.insert(all.end(), own.ranges().begin(), own.ranges().end());
+  }
+  return key_ranges::union_of(std::move(all));
+}
+
+index_progress search_freshness::progress_for(const routed_search& s) const {
+  if (!context_.progress.ready || context_.backlog.empty()) return context_.progress;
+  return context_.backlog.progress_of(keys_of(s));
+}
+
+std::optional<search::part_set> search_freshness::parts_if_whole(const routed_search& s,
+                                                                 index_backlog::meeting& kept) const {
+  const auto* rights = access_.rights_of(s.caller);
+  if (rights == nullptr) return search::part_set{}; // It will be refused.
+  // A later page shows the hits that were found with the first.
+  if (s.request.cursor.empty() && !context_.backlog.empty() && !context_.backlog.is_whole(keys_of(s), kept))
+    return std::nullopt;
+  auto parts = parts_read_by(context_.index(), s.request, rights->read);
+  for (const auto& other : s.request.further)
+    parts.add(parts_read_by(context_.index(), other, rights->read));
+  return parts;
+}
+
+} // namespace troupe

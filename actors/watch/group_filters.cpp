@@ -1,0 +1,46 @@
+#include "actors/watch/group_filters.hpp"
+
+#include "actors/watch/watch_table.hpp"
+
+namespace troupe {
+
+result<group_filter> group_filters::parse(const std::string& text) {
+  auto parsed = filters_.parse(text);
+  if (!parsed) return parsed.error();
+  return group_filter{*std::move(parsed)};
+}
+
+/// The filter has not been asked about the earlier events, so it counts as a new one.
+void group_filters::want_from(group_filter& filter, revision_t from) {
+  if (from >= filter.first_wanted) return;
+  filter.first_wanted = from;
+  filter.number = ++last_number_;
+}
+
+key_event::match group_filters::match(const group_filter& filter, revision_t revision, const key_event& e,
+                                      std::size_t kept_bytes_max) {
+  if (revision < filter.first_wanted) return key_event::match::none;
+  if (const auto* known = verdicts_.find(revision, e.now.key, filter.number)) return known->of(filter.number);
+  filter_verdicts::of_event found{last_number_};
+  groups_.each(e.now.key, [&](watch_group& group) {
+    if (!group.filter || revision < group.filter->first_wanted) return;
+    const bool now = e.what == key_event::kind::put && filters_.matches(group.filter->parsed, e.now);
+    const bool before = e.before && filters_.matches(group.filter->parsed, *e.before);
+    if (now || before)
+      found.matches.emplace_back(group.filter->number, !before ? key_event::match::begins
+                                                       : now   ? key_event::match::changes
+                                                               : key_event::match::ends);
+  });
+  std::ranges::sort(found.matches);
+  const auto own = found.of(filter.number);
+  verdicts_.add(revision, e.now.key, std::move(found), kept_bytes_max);
+  return own;
+}
+
+bool group_filters::use(const collection_table& collections) {
+  if (!filters_.use(collections)) return false;
+  verdicts_.clear();
+  return true;
+}
+
+} // namespace troupe

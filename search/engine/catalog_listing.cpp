@@ -1,0 +1,92 @@
+#include "search/engine/catalog_listing.hpp"
+
+#include "search/engine/catalog_selection.hpp"
+#include "search/engine/search_context.hpp"
+#include "search/engine/warnings.hpp"
+#include "search/engine/workspace.hpp"
+
+#include <algorithm>
+
+namespace troupe::search {
+
+namespace {
+
+/// Of one collection in a listing.
+constexpr std::size_t synonym_warnings_max = 10;
+
+/// Returns whether it has left out any.
+bool keep_readable_keys(std::vector<query_rule>& rules, const key_ranges& readable) {
+  const auto is_hidden = [&](const std::string& key) { return !readable.contains(key); };
+  std::size_t erased = 0;
+  for (auto& rule : rules)
+    erased += std::erase_if(rule.pin, is_hidden) + std::erase_if(rule.hide, is_hidden);
+  std::erase_if(rules, [](const query_rule& rule) { return rule.pin.empty() && rule.hide.empty(); });
+  return erased > 0;
+}
+
+void add_contents(const selected_part& one, collection_status& into) {
+  const bool whole = covers_prefix(one.keys, one.in->of ? one.in->of->settings.prefix : "");
+  const auto size = whole ? one.in->index->size() : one.in->index->size_of(one.keys);
+  into.documents += size.documents;
+  into.vectors += size.vector_documents;
+  if (!into.filter_fields || !one.in->index->indexes().text) return;
+  workspace space;
+  const search_request nothing;
+  const auto& indexes = one.in->index->indexes();
+  const search_context context{indexes, nothing, whole ? nullptr : &one.keys, space};
+  into.filter_fields->merge(context.known().list(listed_fields_max - into.filter_fields->size()));
+}
+
+collection_status status_of(const catalog& from, const collection& wanted, const key_ranges& readable,
+                            bool fields) {
+  const auto& prefix = wanted.settings.prefix;
+  collection_status out{wanted.name, wanted.settings};
+  out.ready = from.is_built(wanted);
+  if (wanted.settings.model) out.model = model_id{wanted.embedded_since.value};
+  if (fields) out.filter_fields.emplace();
+  for (const auto& one : select_parts(from, readable.with_prefix(prefix)))
+    add_contents(one, out);
+  const bool is_filled =
+      from.running_rebuild() && from.running_rebuild()->built && from.running_rebuild()->at.prefix == prefix;
+  const auto* newest = is_filled   ? &*from.running_rebuild()->built
+                       : out.ready ? &from.parts().at(prefix)
+                                   : nullptr;
+  if (!newest || !newest->index) return out;
+  for (const auto& problem : newest->index->synonym_problems())
+    if (out.warnings.size() < synonym_warnings_max)
+      out.warnings.push_back("synonyms: rule " + std::to_string(problem.line) +
+                             " is not used: " + problem.detail);
+  if (out.ready)
+    for (auto& warning :
+         setting_warnings(newest->index->indexes(), covers_prefix(readable, prefix) ? nullptr : &readable))
+      out.warnings.push_back(std::move(warning));
+  if (!covers_prefix(readable, prefix)) return out;
+  const auto size = newest->index->size();
+  out.built = is_filled ? size.documents : 0;
+  out.memory_bytes = size.text_bytes + size.vector_bytes;
+  return out;
+}
+
+} // namespace
+
+collection_listing list_collections(const catalog& from, const collections_request& asked,
+                                    const key_ranges& readable, bool sees_all) {
+  collection_listing out;
+  for (const auto& row : from.table().rows()) {
+    if ((!asked.name.empty() && asked.name != row->name) ||
+        (!sees_all && readable.with_prefix(row->settings.prefix).empty()))
+      continue;
+    auto& status = out.collections.emplace_back(status_of(from, *row, readable, asked.filter_fields));
+    // Somebody who writes these settings back has to know.
+    if (keep_readable_keys(status.settings.rules, readable) && sees_all)
+      status.warnings.emplace_back("rules: the keys that you may not read are not shown");
+  }
+  std::ranges::sort(out.collections, {}, &collection_status::name);
+  if (asked.filter_fields && asked.name.empty()) {
+    out.other_keys.emplace().filter_fields.emplace();
+    add_contents({&from.rest(), without_hidden(from, from.rest(), readable)}, *out.other_keys);
+  }
+  return out;
+}
+
+} // namespace troupe::search

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "search/engine/catalog.hpp"
+
+namespace troupe::search {
+
+/// Describes the collections of which the caller may read a key, or with `sees_all` all of them. It reads the
+/// whole catalog.
+collection_listing list_collections(const catalog& from, const collections_request& asked,
+                                    const key_ranges& readable, bool sees_all);
+
+} // namespace troupe::search

@@ -1,0 +1,119 @@
+// The changes that wait to be indexed: which searches they hold up, and what happens when they are too many.
+
+#include "actors/search/index_backlog.hpp"
+
+#include <gtest/gtest.h>
+
+namespace troupe::test::index_backlog_tests {
+namespace {
+
+using names = std::vector<std::string>;
+
+collection_table collections_at(const names& prefixes) {
+  collection_table table;
+  std::uint64_t entry = 0;
+  names embed_anew;
+  for (const auto& prefix : prefixes)
+    table.apply({prefix.substr(0, 1), {{.prefix = prefix}}}, index_t{++entry}, embed_anew);
+  return table;
+}
+
+class index_backlog_test : public testing::Test {
+protected:
+  /// One transaction has put these keys, with values of 1,000 bytes.
+  void fetch(const names& keys) {
+    ++last;
+    std::vector<storage::key_change> changes;
+    for (const auto& key : keys)
+      changes.push_back({key, true, blob{std::string(1'000, 'v')}, media_type::text, revision_t{last}, {}});
+    backlog.add(std::move(changes));
+    backlog.close({true, index_t{last}, revision_t{last}, revision_t{last}});
+  }
+  void fetch_many(const std::string& prefix, std::size_t count) {
+    names keys;
+    for (std::size_t i = 0; i < count; ++i)
+      keys.push_back(prefix + std::to_string(100 + i));
+    fetch(keys);
+  }
+  std::size_t index(const std::string& queue, std::size_t bytes = SIZE_MAX) {
+    return backlog.take(queue, bytes).changes.size();
+  }
+  std::uint64_t reached(const names& prefixes) const {
+    return backlog.progress_of(key_ranges{prefixes}).applied.value;
+  }
+  bool is_whole(const names& prefixes) { return backlog.is_whole(key_ranges{prefixes}, meeting); }
+
+  index_backlog backlog{{.congested_bytes = 10'000, .bytes_max = 100'000}, "", collections_at({"a/", "b/"})};
+  index_backlog::meeting meeting;
+  std::uint64_t last = 0;
+};
+
+TEST_F(index_backlog_test, a_search_waits_only_for_the_changes_of_the_keys_that_it_reads) {
+  fetch({"a/1"});
+  fetch({"b/1"});
+  EXPECT_EQ(reached({"a/"}), 0U);
+  EXPECT_EQ(reached({"b/"}), 1U);
+  EXPECT_EQ(reached({"a/2", "outside"}), 2U);
+  index("b/");
+  EXPECT_EQ(reached({"b/"}), 2U);
+  EXPECT_EQ(reached({""}), 0U);
+}
+
+TEST_F(index_backlog_test, no_search_sees_half_of_a_transaction) {
+  fetch({"a/1", "a/2", "b/1"});
+  EXPECT_TRUE(is_whole({""})) << "a stale search sees none of it";
+  EXPECT_EQ(index("a/", 1), 1U);
+  EXPECT_FALSE(is_whole({"a/"}));
+  EXPECT_TRUE(is_whole({"b/"}));
+  index("a/");
+  EXPECT_TRUE(is_whole({"a/"}));
+  EXPECT_FALSE(is_whole({"a/", "b/"}));
+  index("b/");
+  EXPECT_TRUE(is_whole({"a/", "b/"}));
+}
+
+TEST_F(index_backlog_test, steady_writes_do_not_starve_a_search_of_several_collections) {
+  fetch({"a/1", "b/1"});
+  index("a/");
+  ASSERT_FALSE(is_whole({""}));
+  fetch({"a/1", "b/1"});
+  EXPECT_EQ(index("a/"), 0U) << "it waits where the other queue will meet it";
+  index("b/");
+  EXPECT_TRUE(is_whole({""}));
+  meeting.reset();
+  EXPECT_EQ(backlog.ready_queues(), (names{"a/", "b/"}));
+}
+
+TEST_F(index_backlog_test, a_key_that_is_written_again_and_again_is_indexed_once) {
+  for (int i = 0; i < 500; ++i)
+    fetch({"a/1"});
+  EXPECT_EQ(index("a/"), 1U);
+  EXPECT_TRUE(backlog.empty());
+}
+
+TEST_F(index_backlog_test, only_the_collection_with_many_changes_is_congested) {
+  fetch_many("a/", 20);
+  fetch({"b/1"});
+  EXPECT_EQ(backlog.congested(), names{"a/"});
+  index("a/", 15'000);
+  EXPECT_EQ(backlog.congested(), names{});
+}
+
+TEST_F(index_backlog_test, an_overflow_costs_only_its_own_collection_a_comparison) {
+  fetch({"b/1"});
+  fetch_many("a/", 200);
+  EXPECT_EQ(backlog.bytes_in("a/"), 0U);
+  EXPECT_EQ(index("b/"), 1U);
+  EXPECT_EQ(reached({"b/"}), 2U);
+  EXPECT_EQ(reached({"a/"}), 1U);
+  const auto lost = backlog.next_lost().value();
+  EXPECT_EQ(lost.start, "a/100");
+  backlog.add_compared(lost, {{"a/100"}}, std::make_shared<const bool>());
+  fetch({});
+  EXPECT_EQ(reached({"a/"}), 1U) << "what was compared is not indexed yet";
+  index("a/");
+  EXPECT_EQ(reached({""}), 3U);
+}
+
+} // namespace
+} // namespace troupe::test::index_backlog_tests

@@ -84,14 +84,18 @@ void index_gate::proceed() {
   proceeding_ = false;
 }
 
-/// A change waits for the open readers of its parts, and for the searches of them that came before it.
+/// A change waits for the open readers of its parts, and for the searches of them that came before it. It
+/// also lets the earlier searches of other parts begin that lack only a thread. A change may take long, and
+/// otherwise only one search for each thread would begin between two of them.
 bool index_gate::may_change(const waiting_change& one) const {
   if (readers_.empty() && waiting_.empty()) return true;
   const auto parts = one.parts();
   for (const auto& [who, open] : readers_)
     if (!(open.is == kind::saver && open.answer) && open.parts.overlaps(parts)) return false;
   for (auto next = waiting_.begin(); next != waiting_.end() && next->number < one.number; ++next)
-    if (const auto read = next->what.parts(); read && read->overlaps(parts)) return false;
+    if (const auto read = next->what.parts();
+        read && (read->overlaps(parts) || way_of(next->number, *read) != way::blocked))
+      return false;
   return true;
 }
 

@@ -3,12 +3,10 @@
 #include "base/assert.hpp"
 #include "base/fingerprint.hpp"
 #include "command/query.hpp"
-#include "command/ranking_options.hpp"
-#include "search/engine/chosen_fields.hpp"
+#include "search/engine/collection_indexing.hpp"
 #include "search/engine/engine_indexes.hpp"
 #include "search/engine/model_choice.hpp"
 #include "search/model/similarity_floor.hpp"
-#include "search/words/query_lexer.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -21,42 +19,6 @@ namespace {
 constexpr std::size_t erased_at_once = 1'000;
 /// A new engine takes over when no more of its vectors are compared one by one.
 constexpr std::size_t unlinked_at_takeover = 2'000;
-
-std::vector<std::string> in_order(std::vector<std::string> names) {
-  std::ranges::sort(names);
-  return names;
-}
-
-/// The other settings concern searches, and take effect at once.
-bool indexed_alike(const collection& a, const collection& b) {
-  if (&a == &b) return true;
-  if (a.settings.prefix != b.settings.prefix || a.settings.index != b.settings.index) return false;
-  return !a.settings.index ||
-         (a.embedded_since == b.embedded_since && a.settings.language == b.settings.language &&
-          searched_names(a.settings) == searched_names(b.settings) &&
-          html_fields(a.settings) == html_fields(b.settings) &&
-          in_order(a.settings.geo) == in_order(b.settings.geo));
-}
-
-/// Whether its condition has more than comparisons.
-bool may_ask_for_words(const std::string& boost) {
-  const auto split = split_filter(read_boost(boost).value().condition);
-  const auto* all = std::get_if<std::vector<lexeme>>(&split);
-  const auto count = [&](lexeme::type tag) { return std::ranges::count(*all, tag, &lexeme::tag); };
-  return all && count(lexeme::type::word) + count(lexeme::type::quoted) > 2 * count(lexeme::type::compare);
-}
-
-text_use text_use_of(const collection_settings& own, const engine_settings& node) {
-  if (node.text || !own.embed || (own.rules.empty() && own.boosts.empty() && !own.tie_break))
-    return text_use::searches;
-  return std::ranges::any_of(own.boosts, may_ask_for_words) ? text_use::ranking_by_words : text_use::ranking;
-}
-
-/// Whether an engine has indexed all that the settings for searches need.
-bool is_enough_for(const collection_settings& own, const engine& built, const engine_settings& node) {
-  const auto& has = built.indexes().settings;
-  return has.use == text_use_of(own, node) && (!has.text || has.infix == infix_names(own));
-}
 
 /// Whether none is left of the documents of the last prefix that another part has taken over.
 bool has_erased_foreign(const catalog_part& in) {
@@ -215,17 +177,8 @@ catalog_part catalog::make_part(const collection_table::row& of) {
   const auto policy = policy_in(of.get());
   const auto& own = policy.analysis();
   if (!policy.is_indexed()) return {of, std::nullopt};
-  auto settings = settings_;
-  settings.scope.synonyms_key.clear();
-  settings.use = text_use_of(own, settings_);
-  if (settings.use != text_use::searches) settings.text.emplace().words = settings.rule_words;
-  if (settings.text && !own.language.empty()) settings.text->words.language = own.language;
+  auto settings = engine_settings_for(own, settings_);
   if (own.model) settings.vectors = graph_for(*own.model);
-  settings.searched = searched_names(own);
-  settings.embedded = own.embedded_fields;
-  settings.html = html_fields(own);
-  settings.infix = infix_names(own);
-  settings.geo = in_order(own.geo);
   auto made = make_engine(std::move(settings), analyzers_);
   TROUPE_ASSERT(made.has_value(),
                 "the settings were checked, and libstemmer has the languages of collections");

@@ -108,7 +108,7 @@ TEST_F(index_backlog_test, an_overflow_costs_only_its_own_collection_a_compariso
   EXPECT_EQ(reached({"a/"}), 1U);
   const auto lost = backlog.next_lost().value();
   EXPECT_EQ(lost.start, "a/100");
-  backlog.add_compared(lost, {{"a/100"}}, std::make_shared<const bool>());
+  backlog.add_compared(lost, {{"a/100", false, {}, {}, {}, {}}}, std::make_shared<const bool>());
   fetch({});
   EXPECT_EQ(reached({"a/"}), 1U) << "what was compared is not indexed yet";
   index("a/");

@@ -99,6 +99,16 @@ TEST_F(index_gate_test, a_change_waits_only_for_the_searches_of_its_own_collecti
   EXPECT_EQ(happened(), "change");
 }
 
+TEST_F(index_gate_test, the_searches_that_have_come_during_a_change_all_begin_before_the_next_one) {
+  search("a", part_set{"shop/"});
+  search("b", part_set{"shop/"});
+  change(part_set{"books/"});
+  search("later", part_set{"shop/"});
+  EXPECT_EQ(happened(), "a");
+  end("a");
+  EXPECT_EQ(happened(), "b change");
+}
+
 TEST_F(index_gate_test, a_search_passes_a_change_with_a_bounded_number_of_turns) {
   search("slow");
   next_turn("slow");

@@ -1,123 +1,9 @@
 // The watches of a node: every watcher sees each change of its keys once and in order, however it asks.
 
-#include "actors/watch/watch_table.hpp"
-#include "command/query.hpp"
-#include "tests/storage/state_driver.hpp"
-
-#include <gtest/gtest.h>
-
-#include <map>
+#include "tests/actors/watch_table_fixture.hpp"
 
 namespace troupe::test::watch_table_tests {
 namespace {
-
-using storage::testing::command_of;
-using storage::testing::deleting;
-using storage::testing::driver;
-using storage::testing::put_of;
-using storage::testing::putting;
-
-watch_request prefix_watch(std::string prefix, std::uint64_t from) {
-  watch_request w;
-  w.end = prefix_end(prefix);
-  w.start = std::move(prefix);
-  w.from = revision_t{from};
-  return w;
-}
-watch_request key_watch(const std::string& key, std::uint64_t from) {
-  auto w = prefix_watch(key, from);
-  w.end = key + std::string(1, '\0');
-  return w;
-}
-
-/// A table and the state whose events it is given when it asks for them.
-struct watched_state {
-  explicit watched_state(watch_limits limits = {})
-      : table(limits, {},
-              [this](const waiting_watch& w, watch_result r) { answers.emplace(w.id, std::move(r)); }) {}
-
-  void ask(std::uint64_t id, watch_request what, std::int64_t timeout_ms = 1'000) {
-    EXPECT_TRUE(table.add({{}, id, std::move(what), {now_ms, timeout_ms}}));
-  }
-  /// Gives the table the events that it wants now; at most `bytes_max` at a time.
-  void give_new(std::size_t bytes_max = SIZE_MAX) {
-    auto after = table.new_events_wanted();
-    if (after && *after < d.m.revision())
-      table.new_events(events_after(*after, bytes_max, table.new_keys_wanted().get()));
-    d.m.keep_for_watchers(table.new_events_wanted());
-  }
-  /// Reads the past events that the table wants, or gives it those that were read: it may change in between.
-  void give_past(std::size_t bytes_max = SIZE_MAX) {
-    if (auto read = std::exchange(past, std::nullopt)) {
-      table.past_events(read->first, past_keys, read->second);
-    } else if (auto after = table.past_events_wanted()) {
-      past_keys = table.past_keys_wanted();
-      past.emplace(*after, events_after(*after, bytes_max, &past_keys));
-    }
-  }
-  void settle() {
-    while (table.past_events_wanted())
-      give_past();
-    for (auto after = table.new_events_wanted(); after && *after < d.m.revision();
-         after = table.new_events_wanted())
-      give_new();
-  }
-  storage::event_batch events_after(revision_t after, std::size_t bytes_max, const key_ranges* keys) {
-    while (!d.m.prepare_events(after, 100)) {
-    }
-    return d.m.events_after(after, bytes_max, keys);
-  }
-  void tick_to(std::int64_t ms) {
-    now_ms = ms;
-    table.time_passed(ms);
-  }
-  std::optional<watch_result> answer(std::uint64_t id) {
-    auto found = answers.extract(id);
-    return found ? std::optional{std::move(found.mapped())} : std::nullopt;
-  }
-
-  driver d;
-  std::int64_t now_ms = 100;
-  std::map<std::uint64_t, watch_result> answers;
-  watch_table table;
-  std::optional<std::pair<revision_t, storage::event_batch>> past; ///< on their way to the table
-  key_ranges past_keys;
-};
-
-std::vector<std::string> keys_in(const std::optional<watch_result>& r) {
-  std::vector<std::string> out;
-  if (r && r->events)
-    for (auto& events : *r->events)
-      for (auto& e : events.changes)
-        out.push_back(e.now.key);
-  return out;
-}
-using names = std::vector<std::string>;
-
-TEST(watch_table, analyses_a_value_once_for_all_filters_whenever_their_watchers_come) {
-  watched_state s;
-  const auto filtered = [](std::uint64_t least, std::uint64_t from) {
-    auto w = prefix_watch("item/", from);
-    w.filter = "n>=" + std::to_string(least);
-    return w;
-  };
-  const auto put = [&](std::uint64_t n) {
-    const auto json = R"({"n":)" + std::to_string(n) + "}";
-    s.d.apply(command_of({{}, {put_of("item/" + std::to_string(n), json, media_type::json)}, {}}));
-    s.settle();
-  };
-  for (std::uint64_t id = 1; id <= 100; ++id)
-    s.ask(id, filtered(id, 1));
-  for (const std::uint64_t n : {100U, 101U, 50U})
-    put(n);
-  for (std::uint64_t id = 1; id <= 100; ++id) {
-    EXPECT_EQ(keys_in(s.answer(id)), names{"item/100"});
-    s.ask(id, filtered(id, 2));
-    s.settle();
-    EXPECT_EQ(keys_in(s.answer(id)).size(), id <= 50 ? 2U : 1U);
-  }
-  EXPECT_EQ(s.table.analysed(), 3U);
-}
 
 TEST(watch_table, answers_when_a_watched_key_changes) {
   watched_state s;
@@ -279,36 +165,6 @@ TEST(watch_table, shows_values_and_what_was_before_as_asked) {
   EXPECT_TRUE(bare.before->value.empty());
 }
 
-TEST(watch_table, a_filter_tells_of_values_that_begin_and_cease_to_match) {
-  watched_state s;
-  auto cheap = prefix_watch("p/", 1);
-  cheap.filter = "price<20";
-  s.ask(1, cheap);
-  auto price = [&](int n) {
-    s.d.apply(command_of(
-        {{}, {put_operation{"p/1", blob{"{\"price\":" + std::to_string(n) + "}"}, media_type::json}}, {}}));
-  };
-  for (int n : {50, 10, 15, 30, 40, 5})
-    price(n);
-  s.d.apply(deleting("p/1"));
-  s.settle();
-  std::vector<std::pair<std::uint64_t, key_event::match>> seen;
-  for (auto r = s.answer(1); r; r = s.answer(1)) {
-    for (auto& events : *r->events)
-      seen.emplace_back(events.revision.value, events.changes.at(0).matching);
-    if (r->revision == s.d.m.revision()) break;
-    cheap.from = r->revision + 1;
-    s.ask(1, cheap);
-    s.settle();
-  }
-  using enum key_event::match;
-  EXPECT_EQ(seen, (std::vector<std::pair<std::uint64_t, key_event::match>>{
-                      {2, begins}, {3, changes}, {4, ends}, {6, begins}, {7, ends}}));
-  cheap.filter = "price<";
-  s.ask(2, cheap);
-  EXPECT_EQ(s.answer(2)->code, watch_outcome::bad_filter);
-}
-
 TEST(watch_table, watchers_of_the_same_keys_share_their_events) {
   watched_state s;
   for (std::uint64_t id = 1; id <= 3; ++id)
@@ -344,29 +200,6 @@ TEST(watch_table, revision_0_is_the_beginning) {
   ASSERT_EQ(s.table.past_events_wanted(), revision_t{0});
   s.settle();
   EXPECT_EQ(keys_in(s.answer(1)), names{"k"});
-}
-
-TEST(watch_table, filters_of_all_kinds_judge_each_value_by_itself) {
-  watched_state s;
-  const std::vector<std::pair<std::string, names>> filters{
-      {"owner=ada", {"a"}}, {"-owner=ada", {"b", "c"}}, {"due>=2024-06-01", {"b"}}, {"has:due", {"a", "b"}}};
-  transaction t{{},
-                {put_of("a", R"({"owner":"ada","due":"2024-06-01T01:00:00+02:00"})", media_type::json),
-                 put_of("b", R"({"owner":"bob","due":"2024-06-01T00:00:00Z"})", media_type::json),
-                 put_of("c", R"({"owner":"eve"})", media_type::json)},
-                {}};
-  for (std::uint64_t revision = 1; revision < 400;
-       ++revision) { // the index of the filters is replaced meanwhile
-    auto w = prefix_watch("", revision);
-    for (std::size_t i = 0; i < filters.size(); ++i) {
-      w.filter = filters[i].first;
-      s.ask(i, w);
-    }
-    s.d.apply(command_of(t));
-    s.settle();
-    for (std::size_t i = 0; i < filters.size(); ++i)
-      ASSERT_EQ(keys_in(s.answer(i)), filters[i].second) << filters[i].first;
-  }
 }
 
 TEST(watch_table, groups_are_limited_and_go_soon_after_their_last_watch) {

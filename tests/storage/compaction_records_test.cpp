@@ -3,6 +3,7 @@
 #include "storage/snapshots/state_hash.hpp"
 #include "storage/state/deletion_summary.hpp"
 #include "storage/state/history_hold.hpp"
+#include "storage/state/key_space.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

@@ -303,13 +303,13 @@ void expect_same_after_replay(const snapshot_in_work& s, const std::vector<blob>
     for (const auto& [key, v] : s.at_view.values)
       ASSERT_TRUE(!has_vectors(v) || d.embedding_of(key)) << key;
   }
-  follower saved{d.m.applied(), s.at_view.embedding.id, s.at_view.values, {}, false};
+  follower saved{{d.m.applied()}, s.at_view.embedding.id, s.at_view.values, {}, false};
   for (auto i = d.m.applied().value; i < log.size(); ++i)
     ASSERT_EQ(d.m.apply(d.next(entry_kind::command, log[i])), results[i]) << "entry " << i + 1;
   ASSERT_EQ(digest_of(d.m), digest);
   expect_same_waiting(d.m, expected);
   generator random{0};
-  while (saved.after < d.m.applied()) {
+  while (saved.after.index < d.m.applied()) {
     pull(saved, d.m, expected, random);
     if (::testing::Test::HasFatalFailure()) return;
   }

@@ -40,6 +40,15 @@ std::size_t size_in_format(const command& c, format_version version) {
   return 1 + archived_size(c, level_of_format(version));
 }
 
+/// Every node decodes every entry. With a single return, the command is not moved once more.
+result<command> decode_in_format(std::string_view bytes, format_version version, caller_id author) {
+  auto c = decode<command>(bytes, "command", level_of_format(version));
+  if (c && format_of(*c) != version)
+    c = error{errc::corrupt, "command: not of format version " + std::to_string(version)};
+  if (c) c->author = author;
+  return c;
+}
+
 } // namespace
 
 std::size_t encoded_size(const command& c) {
@@ -78,11 +87,7 @@ result<command> decode_command(std::string_view bytes) {
   if (bytes.empty()) return error{errc::corrupt, "command: empty"};
   auto version = static_cast<std::uint8_t>(bytes[0]);
   if (version > command_format_version_newest) return unknown_version("command", version);
-  auto c = decode<command>(bytes.substr(1), "command", level_of_format(version));
-  if (c && format_of(*c) != version)
-    return error{errc::corrupt, "command: not of format version " + std::to_string(version)};
-  if (c) c->author = author;
-  return c;
+  return decode_in_format(bytes.substr(1), version, author);
 }
 
 namespace {

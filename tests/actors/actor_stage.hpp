@@ -14,6 +14,7 @@
 #include <gtest/gtest.h>
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <string>
@@ -53,6 +54,12 @@ public:
   void run() { scheduler().run(); }
   /// Runs one turn of one actor. Returns false when no actor has a message.
   bool step() { return scheduler().try_run_once(); }
+  /// The same, but the actors take turns. By itself the scheduler lets one go on while it has messages.
+  bool step_in_turn() {
+    auto& jobs = scheduler().jobs;
+    if (!jobs.empty()) std::rotate(jobs.begin(), std::prev(jobs.end()), jobs.end());
+    return step();
+  }
   void advance(std::chrono::milliseconds time) {
     scheduler().advance_time(time);
     run();

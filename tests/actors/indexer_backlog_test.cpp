@@ -43,7 +43,7 @@ protected:
     one.request.collection = std::move(collection);
     one.is_probe = is_probe;
     raft.tell(indexer, search_batch{index_t{last}, {one}});
-    for (turns = 0; sink.log().empty() && s.step();)
+    for (turns = 0; sink.log().empty() && s.step_in_turn();)
       ++turns;
     return std::get<search_result>(sink.take<answer_batch>().at(0).answers.at(0).body);
   }

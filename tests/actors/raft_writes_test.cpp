@@ -15,13 +15,16 @@ protected:
     writes.accept(r, std::get<write_request>(r.body), {});
     writes.submit_accepted();
   }
-  /// Of a value that may have 8 MiB, so that 32 fill writes_bytes_max.
-  void accept_patches(std::uint64_t count) {
+  /// Of a value that may have 8 MiB, so that 32 fill writes_bytes_max. The storage actor estimates each at once,
+  /// unless `work` is none.
+  void accept_patches(std::uint64_t count, costly_writes::estimate work = storage::work::of_write) {
     const command c{{}, {}, transaction{{}, {merge_patch_operation{"k", blob{"{}"}}}, {}}};
     for (auto* node : {&n1, &n2})
       node->ctx.facts.level = levels::rich_transactions;
-    for (std::uint64_t id = 1; id <= count; ++id)
+    for (std::uint64_t id = 1; id <= count; ++id) {
       accept({id, 5'000, write_request{encode_command(c)}});
+      if (work && !n1.out.drain<work_request>().empty()) writes.estimated({{*work}});
+    }
   }
   void time_is(std::int64_t ms) {
     n1.ctx.now_ms = ms;
@@ -65,8 +68,7 @@ TEST_F(raft_writes_test, the_leader_proposes_and_answers_when_it_applies) {
 TEST_F(raft_writes_test, a_small_put_waits_for_one_costly_write_and_not_for_all) {
   group.elect("n1");
   n1.applied.clear();
-  accept_patches(32);
-  writes.estimated({std::vector(31, n1.ctx.options.write_work.window)});
+  accept_patches(32, n1.ctx.options.write_work.window);
   accept(100);
   group.settle();
   ASSERT_EQ(n1.applied.size(), 2U);
@@ -81,7 +83,7 @@ TEST_F(raft_writes_test, a_small_put_waits_for_one_costly_write_and_not_for_all)
 TEST_F(raft_writes_test, patches_of_small_values_go_on_together_when_their_work_is_known) {
   group.elect("n1");
   n1.applied.clear();
-  accept_patches(10);
+  accept_patches(10, std::nullopt);
   ASSERT_EQ(n1.out.drain<work_request>().size(), 1U);
   writes.estimated({{storage::work::of_write}});
   const auto rest = n1.out.drain<work_request>().at(0).commands.size();
@@ -92,7 +94,7 @@ TEST_F(raft_writes_test, patches_of_small_values_go_on_together_when_their_work_
 
 TEST_F(raft_writes_test, a_costly_write_whose_time_ends_in_the_queue_was_certainly_not_applied) {
   group.elect("n1");
-  accept_patches(2);
+  accept_patches(2, n1.ctx.options.write_work.window);
   time_is(1);
   time_is(5'001);
   EXPECT_EQ(n1.refusal_of(1), refusal_kind::outcome_unknown);

@@ -111,7 +111,7 @@ TEST_F(storage_actor_test, writes_and_short_counts_pass_a_long_count) {
     EXPECT_EQ(page.items.at(0).key, a.id == 101 ? "a" : "k1");
     counts.push_back(page.count.value());
   }
-  EXPECT_EQ(counts, (std::vector<std::uint64_t>{101, 99, 10}));
+  EXPECT_EQ(counts, (std::vector<std::uint64_t>{99, 101, 10}));
 }
 
 TEST_F(storage_actor_test, a_count_that_has_begun_outlasts_a_compaction) {

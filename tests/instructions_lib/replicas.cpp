@@ -145,8 +145,10 @@ void replicas::carry_out(node& n, raft::output out) {
     auto bytes = encode(m.body, level);
     node_named(m.to).brain.step(n.id, decode<raft::message>(bytes, "message", level).value());
   }
+  // As in a node, the work of each entry is estimated.
+  storage::work_budget turn{storage::work::unlimited / 2};
   for (auto& e : out.apply)
-    n.state.apply(e);
+    if (!n.state.apply_within(e, turn)) throw std::runtime_error("an entry was not applied");
   if (!out.apply.empty()) n.brain.applied(out.apply.back().index);
   for (auto& group : out.reads)
     reads_answered_ += group.ids.size();

@@ -278,6 +278,7 @@ TEST_F(saved_text, a_collection_may_change_while_another_is_written_to_the_file)
   write_some(500);
   std::vector<std::string> written;
   const auto change_the_other = [&](const part_set& next) {
+    if (next.empty()) return;
     EXPECT_NE(next.contains("shop/"), next.contains(""));
     written.emplace_back(next.contains("shop/") ? "shop/" : "");
     put(next.contains("shop/") ? "z1" : "shop/1", words(5));

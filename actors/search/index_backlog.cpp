@@ -133,6 +133,8 @@ void index_backlog::add_compared(const key_ranges::range& keys, std::vector<stor
                                  const change_queue::ticket& of) {
   add(std::move(states), older(lost_.remove(keys), fetched_), of);
   compared_last_ = keys.end;
+  is_comparing_ = true;
+  meetings_.clear();
 }
 
 void index_backlog::limit_vectors(revision_t of_all, const storage::vector_revisions& by_model) {
@@ -149,6 +151,7 @@ void index_backlog::limit_vectors(revision_t of_all, const storage::vector_revis
 
 void index_backlog::close(index_progress reached) {
   fetched_ = std::make_shared<const index_progress>(std::move(reached));
+  is_comparing_ = false;
   std::erase_if(meetings_, [](const auto& one) { return one.expired(); });
   const auto kept_border = meetings_.empty() ? index_t{} : meetings_.back().lock()->at;
   for (auto& one : queues_)
@@ -243,8 +246,8 @@ bool index_backlog::is_whole(const key_ranges& keys, meeting& kept) {
   if (begun <= oldest->applied) return true;
   // One queue is whole between any two of its groups, but several may never be by chance.
   const auto is_kept = [&](const auto& one) { return kept && one.lock() == kept; };
-  const auto is_lost = [this](const auto& range) { return lost_.progress_of(range) != nullptr; };
-  if (queues > 1 && std::ranges::none_of(meetings_, is_kept) &&
+  const auto is_lost = [this](const auto& range) { return has_lost(range); };
+  if (queues > 1 && !is_comparing_ && std::ranges::none_of(meetings_, is_kept) &&
       std::ranges::none_of(keys.ranges(), is_lost)) {
     kept = std::make_shared<const meeting_point>(meeting_point{keys, fetched_->applied});
     meetings_.push_back(kept);

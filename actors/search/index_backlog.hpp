@@ -52,6 +52,7 @@ public:
   /// Returns the lost range whose first keys are to be compared next. The ranges take turns.
   std::optional<key_ranges::range> next_lost() const;
   bool has_lost() const { return !lost_.empty(); }
+  bool has_lost(const key_ranges::range& keys) const { return lost_.progress_of(keys) != nullptr; }
   /// How often a queue has been dropped for its size.
   std::uint64_t overflows() const { return overflows_; }
 
@@ -106,6 +107,7 @@ private:
   index_t begun_before_; ///< as change_queue::begun(), of all queues before the collections last changed
   lost_ranges lost_;
   std::optional<std::string> compared_last_; ///< the end of the last portion that was compared
+  bool is_comparing_ = false; ///< An open group has compared keys, so no queue can stop before its end.
   std::vector<std::weak_ptr<const meeting_point>> meetings_;
   std::uint64_t overflows_ = 0;
 };

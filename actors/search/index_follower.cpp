@@ -28,6 +28,7 @@ index_follower::index_follower(indexer_context& context, saved_indexes& saved, s
                                                                           },
                                                                           [this] { give_up_indexes(); }}) {
   context_.on_settled = [this] {
+    updates_.rebuild_changed();
     progress_changed();
     go_on_scanning();
   };

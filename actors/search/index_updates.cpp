@@ -36,7 +36,10 @@ void index_updates::reset(index_progress reached) {
 
 void index_updates::settings_changed(const std::function<bool(std::string_view)>& has_outdated_vectors) {
   context_.backlog.use(context_.index().table(), has_outdated_vectors);
-  // The rebuild may have begun again, with an engine that lacks the first values of this portion.
+  rebuild_changed();
+}
+
+void index_updates::rebuild_changed() {
   if (portion_) portion_->of_rebuild.reset();
 }
 
@@ -80,7 +83,7 @@ void index_updates::add(storage::change_batch& batch, const std::optional<planne
   if (!scan) return;
   auto found = std::move(batch.scanned).value_or(storage::scanned_values{});
   const auto ticket = std::make_shared<const bool>();
-  portion_ = {ticket, scan->of_rebuild, found.next};
+  portion_ = {ticket, scan->of_rebuild, found.next, {scan->keys.start, found.next.value_or(scan->keys.end)}};
   rebuild_was_last_ = scan->of_rebuild.has_value();
   if (scan->of_rebuild)
     backlog.add(std::move(found.items), ticket);
@@ -158,7 +161,10 @@ void index_updates::index_some(search::catalog& index, const std::string& queue)
 bool index_updates::end_portion(search::catalog& index) {
   if (!portion_ || !portion_->ticket.expired()) return false;
   const auto ended = *std::exchange(portion_, std::nullopt);
-  if (ended.of_rebuild) index.scanned(*ended.of_rebuild, ended.next);
+  // Lost values have not reached the new engine, which must not take over without them. They are scanned
+  // again.
+  if (ended.of_rebuild && !context_.backlog.has_lost(ended.keys))
+    index.scanned(*ended.of_rebuild, ended.next);
   context_.want_merge();
   return true;
 }

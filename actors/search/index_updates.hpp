@@ -33,6 +33,8 @@ public:
   void reset(index_progress reached);
   /// Call it with a change of the whole index, after that has got other collections or another model.
   void settings_changed(const std::function<bool(std::string_view)>& has_outdated_vectors);
+  /// A rebuild may have begun again, with an engine that lacks the first values of the present portion.
+  void rebuild_changed();
   /// Returns nothing while the last portion is not indexed.
   std::optional<planned_scan> next_scan() const;
   /// Takes the changes of a batch, and the values that `scan` has asked for.
@@ -48,6 +50,7 @@ private:
     std::weak_ptr<const void> ticket;
     std::optional<search::scan_position> of_rebuild;
     std::optional<std::string> next;
+    key_ranges::range keys;
   };
 
   void add_compared(const key_ranges::range& asked, storage::scanned_values found,

@@ -156,13 +156,14 @@ void search_dispatcher::trim_caches() {
 void search_dispatcher::run(routed_search s) {
   // The client has given up; searching would only delay other searches.
   if (s.due.passed(context_.time())) return fail(s, not_yet(context_.progress));
-  if (s.listing) return list_collections(s);
+  if (s.listing) return queue(std::make_shared<running_search>(running_search{std::move(s)}));
   if (lacks_memory(s)) return;
   if (s.is_probe) return answer_probe(s);
   auto reached = freshness_.progress_for(s);
   if (waits_for_rebuild(s)) return pending_.add(reached.applied, std::move(s));
   const auto running = std::make_shared<running_search>(running_search{std::move(s)});
   running->waited_for = std::move(reached);
+  running->keys_chosen_by = {follower_.access().version(), context_.index().table().version()};
   const auto& asked = running->asked;
   for (std::size_t i = 0; i < search_count(asked.request); ++i)
     if (auto lacking = choose_model(*running, i)) {
@@ -190,6 +191,7 @@ bool search_dispatcher::waits_for_rebuild(const routed_search& s) const {
 }
 
 void search_dispatcher::list_collections(const routed_search& s) const {
+  if (!context_.progress.ready) return fail(s, not_yet(context_.progress));
   if (auto why = authorize(follower_.access(), s.caller, *s.listing)) return send(s, *std::move(why));
   const auto& rights = *follower_.access().rights_of(s.caller);
   auto listing = search::list_collections(context_.index(), *s.listing, rights.read,
@@ -350,7 +352,13 @@ void search_dispatcher::queue(const search_ptr& s, std::optional<std::size_t> mi
 bool search_dispatcher::may_search(running_search& s) {
   auto& asked = s.asked;
   if (lacks_memory(asked)) return false;
-  if (!asked.request.cursor.empty() || (context_.progress.ready && !waits_for_rebuild(asked)))
+  // It may read further keys by now, for whose changes it has not waited.
+  const auto has_older_keys = [&] {
+    return s.keys_chosen_by != std::pair{follower_.access().version(), context_.index().table().version()} &&
+           freshness_.progress_for(asked).applied < s.waited_for.applied;
+  };
+  if (!asked.request.cursor.empty() ||
+      (context_.progress.ready && !waits_for_rebuild(asked) && !has_older_keys()))
     return !model_has_changed(s);
   // Its queries are embedded again, because the model may change.
   for (const auto& one : s.embedded_by)
@@ -367,6 +375,10 @@ bool search_dispatcher::may_search(running_search& s) {
 
 bool search_dispatcher::begin(const search_ptr& s, search_job job) {
   if (is_overdue(s->asked)) return false;
+  if (s->asked.listing) {
+    list_collections(s->asked);
+    return false;
+  }
   const auto* rights = rights_for(s->asked);
   if (!rights || !may_search(*s)) return false;
   const auto& request = s->asked.request;

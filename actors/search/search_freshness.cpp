@@ -36,6 +36,7 @@ std::optional<search::part_set> search_freshness::parts_if_whole(const routed_se
   // A later page shows the hits that were found with the first.
   if (s.request.cursor.empty() && !context_.backlog.empty() && !context_.backlog.is_whole(keys_of(s), kept))
     return std::nullopt;
+  if (s.listing) return search::part_set{}; // The indexer answers it by itself.
   auto parts = parts_read_by(context_.index(), s.request, rights->read);
   for (const auto& other : s.request.further)
     parts.add(parts_read_by(context_.index(), other, rights->read));

@@ -22,6 +22,8 @@ struct running_search {
   std::map<std::size_t, std::string> fallbacks = {}; ///< why it goes by words alone
   std::set<std::size_t> placeholders = {};           ///< its vector is arbitrary, and must meet no other
   index_progress waited_for = {}; ///< how far the index was for its keys when it left pending_searches
+  /// The versions of the permissions and the collections at that moment, which decide what its keys are.
+  std::pair<index_t, index_t> keys_chosen_by = {};
 };
 
 struct search_job {

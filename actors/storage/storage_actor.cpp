@@ -114,10 +114,12 @@ void prepare_events_for(storage_pointer self, storage::watch_kind kind) {
   });
 }
 
-work_estimates estimate(const storage::state_machine& machine, const work_request& asked) {
+/// Estimating a command takes no longer than applying it, so the estimates themselves bound the turn.
+work_estimates estimate(const storage_state::parts& own, const work_request& asked) {
   work_estimates found;
-  for (const auto& command : asked.commands)
-    found.of_commands.push_back(machine.work_of(command.view(), asked.enough));
+  storage::work_budget turn{own.options.apply_work};
+  for (auto next = asked.commands.begin(); next != asked.commands.end() && !turn.is_used_up(); ++next)
+    turn.spend(found.of_commands.emplace_back(own.machine->work_of(next->view(), asked.enough)));
   return found;
 }
 
@@ -285,7 +287,7 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
       [=](const position_request& what) { return ask_for_hub<position>(self, what); },
       [=](const keep_events& what) { s->events.at(number_of(what.hub)).keep(what.after, *own->machine); },
       [=](prepare_events step) { prepare_events_for(self, step.hub); },
-      [=](const work_request& asked) { return estimate(*own->machine, asked); },
+      [=](const work_request& asked) { return estimate(*own, asked); },
       [=](const pending_request& what) { return ask_for_follower<pending_values>(self, what); },
       [=](compaction_step) { compact_for_missed_ticks(self); },
       [=](facts_request) { return facts_of(*own->machine); },

@@ -19,6 +19,11 @@ bool asks_for_leases(const query& q) {
   return std::holds_alternative<lease_query>(q) || std::holds_alternative<lease_keys_query>(q);
 }
 
+/// A get at an old revision passes all newer versions of its key.
+bool is_get_of_newest(const query& q) {
+  return std::holds_alternative<get_query>(q) && !revision_asked(q);
+}
+
 } // namespace
 
 storage::work_budget storage_reads::new_turn() const {
@@ -59,7 +64,7 @@ void storage_reads::step() {
 }
 
 void storage_reads::begin_or_queue(routed_query q, storage::work_budget& turn) {
-  const bool is_short = q.is_renewal || (!q.read_only && std::holds_alternative<get_query>(q.request));
+  const bool is_short = q.is_renewal || (!q.read_only && is_get_of_newest(q.request));
   if (is_short || !turn.is_used_up()) return begin(std::move(q), turn);
   unbegun_.push_back(std::move(q));
 }
@@ -76,7 +81,7 @@ void storage_reads::begin(routed_query q, storage::work_budget& turn) try {
     return advance({std::move(q), std::move(progress)}, turn);
   }
   // The other listings bound their pages themselves.
-  turn.spend(std::holds_alternative<get_query>(q.request) ? storage::work::of_lookup : options_.read_work);
+  turn.spend(is_get_of_newest(q.request) ? storage::work::of_lookup : options_.read_work);
   if (asks_for_leases(q.request)) return answer_leases(q);
   auto found = machine_.run(q.request, log_time_ms_);
   finish(std::move(q), std::move(found));

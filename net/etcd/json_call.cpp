@@ -121,7 +121,9 @@ void json_call::send_pieces(std::vector<message_piece>&& pieces) {
                    --converting_;
                    const bool has_ended = status_.has_value();
                    add_line(std::move(*line));
-                   if (has_ended && converting_ == 0 && output_ != output::over) send_status();
+                   if (output_ == output::over) return;
+                   if (has_ended && converting_ == 0) return send_status();
+                   if (!status_ && !congested()) handler_->on_writable();
                  });
 }
 

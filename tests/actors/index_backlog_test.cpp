@@ -84,6 +84,16 @@ TEST_F(index_backlog_test, steady_writes_do_not_starve_a_search_of_several_colle
   EXPECT_EQ(backlog.ready_queues(), (names{"a/", "b/"}));
 }
 
+TEST_F(index_backlog_test, no_search_stops_the_queues_before_the_comparison_that_it_waits_for) {
+  fetch_many("a/", 200);
+  fetch({"b/1"});
+  index("b/");
+  backlog.add_compared(backlog.next_lost().value(), {{"a/100", false, {}, {}, {}, {}}}, {});
+  ASSERT_FALSE(is_whole({""}));
+  fetch({});
+  EXPECT_EQ(index("a/"), 1U);
+}
+
 TEST_F(index_backlog_test, a_key_that_is_written_again_and_again_is_indexed_once) {
   for (int i = 0; i < 500; ++i)
     fetch({"a/1"});

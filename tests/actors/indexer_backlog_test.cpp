@@ -29,7 +29,10 @@ protected:
     raft.clear();
   }
   /// No actor runs yet.
-  void apply(const command& c) { raft.tell(storage, apply_batch{{entry_of(++last, encode_command(c))}}); }
+  void apply(const command& c) {
+    raft.tell(storage, apply_batch{{entry_of(++last, encode_command(c))}});
+    copy.apply(c);
+  }
   void import_records() {
     transaction bulk;
     bulk.success.emplace_back(delete_operation{"big/gone"});
@@ -61,6 +64,7 @@ protected:
     EXPECT_TRUE(raft.last<index_congestion>().keys.empty());
   }
 
+  storage::testing::driver copy{.time_ms = 0}; ///< It has applied the same commands.
   stage s;
   probe raft{s};
   probe sink{s};
@@ -74,6 +78,39 @@ protected:
 TEST_F(indexer_backlog, an_import_holds_up_only_the_searches_of_its_own_collection) {
   start({.congested_bytes = 10'000});
   expect_that_only_its_own_collection_waits_for_an_import();
+}
+
+TEST_F(indexer_backlog, a_new_engine_does_not_take_over_without_the_values_whose_changes_were_lost) {
+  start({});
+  copy.apply({{}, {}, collection_change{"small", {{.prefix = "small/", .language = "german"}}}});
+  raft.tell(storage, state_install{std::make_shared<storage::state_machine>(
+                         storage::testing::copy_of(copy.m).value())});
+  routed_search stale{sink.as<answer_sink_actor>(), 1, words("word"), {1'000, 60'000}};
+  stale.request.collection = "small";
+  stale.request.freshness = consistency::stale;
+  for (int i = 0; i < 100; ++i) {
+    raft.tell(indexer, search_batch{{}, {stale}});
+    for (int turn = 0; turn < 5; ++turn)
+      s.step_in_turn();
+  }
+  s.run();
+  const auto batches = sink.take<answer_batch>();
+  ASSERT_EQ(batches.size(), 100U);
+  for (const auto& batch : batches)
+    EXPECT_EQ(std::get<search_result>(batch.answers.at(0).body).total, 1U);
+}
+
+TEST_F(indexer_backlog, a_listing_counts_no_half_of_a_transaction) {
+  start({});
+  import_records();
+  for (int turn = 0; turn < 100; ++turn)
+    s.step_in_turn();
+  routed_search earlier{sink.as<answer_sink_actor>(), 1, {}, {1'000, 60'000}};
+  earlier.listing = collections_request{"big"};
+  raft.tell(indexer, search_batch{index_t{last - 1}, {earlier}});
+  s.run();
+  const auto listing = std::get<collection_listing>(sink.last<answer_batch>().answers.at(0).body);
+  EXPECT_EQ(listing.collections.at(0).documents, imported);
 }
 
 TEST_F(indexer_backlog, after_an_overflow_the_index_catches_up_and_is_not_discarded) {

@@ -15,8 +15,8 @@ protected:
     writes.accept(r, std::get<write_request>(r.body), {});
     writes.submit_accepted();
   }
-  /// Of a value that may have 8 MiB, so that 32 fill writes_bytes_max. The storage actor estimates each at once,
-  /// unless `work` is none.
+  /// Of a value that may have 8 MiB, so that 32 fill writes_bytes_max. The storage actor estimates each at
+  /// once, unless `work` is none.
   void accept_patches(std::uint64_t count, costly_writes::estimate work = storage::work::of_write) {
     const command c{{}, {}, transaction{{}, {merge_patch_operation{"k", blob{"{}"}}}, {}}};
     for (auto* node : {&n1, &n2})
@@ -86,8 +86,10 @@ TEST_F(raft_writes_test, patches_of_small_values_go_on_together_when_their_work_
   accept_patches(10, std::nullopt);
   ASSERT_EQ(n1.out.drain<work_request>().size(), 1U);
   writes.estimated({{storage::work::of_write}});
-  const auto rest = n1.out.drain<work_request>().at(0).commands.size();
-  writes.estimated({std::vector(rest, storage::work::of_write)});
+  EXPECT_EQ(n1.out.drain<work_request>().at(0).commands.size(), 8U);
+  writes.estimated({std::vector(3, storage::work::of_write)}); // The turn of the storage actor has ended.
+  EXPECT_EQ(n1.out.drain<work_request>().at(0).commands.size(), 5U);
+  writes.estimated({std::vector(5, storage::work::of_write)});
   group.settle();
   EXPECT_EQ(n1.applied.size(), 10U);
 }

@@ -97,6 +97,15 @@ TEST_F(renewal_answers_test, a_renewal_waits_for_each_entry_that_could_affect_it
   }
 }
 
+TEST_F(renewal_answers_test, many_waiting_entries_are_examined_over_several_turns) {
+  for (int i = 0; i < 3; ++i)
+    commit(putting("records/1", std::string(unapplied_entries::turn_bytes, 'v')));
+  int turns = 1;
+  for (; turns < 9 && waits(held); ++turns)
+    answers.begin_turn();
+  EXPECT_EQ(turns, 3);
+}
+
 TEST_F(renewal_answers_test, a_lease_that_is_unknown_may_be_the_one_that_a_waiting_grant_makes) {
   commit({{}, {}, grant_lease{{}, 500}});
   EXPECT_TRUE(waits(unknown));

@@ -122,6 +122,14 @@ def test_a_watch_over_json_ends_when_the_node_stops(tmp_path):
             watch.wait_ended()
 
 
+def test_a_watch_over_json_goes_on_after_a_large_event(node):
+    with JsonStream(node.etcd_port, "/v3/watch", [{"create_request": {"key": encoded("large")}}]) as watch:
+        assert watch.next()["result"]["created"]
+        for value in ("x" * 600_000, "small", "y" * 600_000):
+            assert http_request(node.http_port, "PUT", "/v1/kv/large", value.encode()).status in (200, 201)
+            assert watch.next()["result"]["events"][0]["kv"]["value"] == encoded(value)
+
+
 def test_probes_and_a_snapshot_without_a_quorum(tmp_path):
     with Cluster(tmp_path, etcd=True) as cluster:
         cluster.start().write("kept", "v")

@@ -125,6 +125,7 @@ void lease_renewals::pass_to_storage(const waiter& w) {
 }
 
 void lease_renewals::answer_those_that_wait() {
+  answers_.begin_turn();
   if (counted_.empty()) return;
   for (const auto number : std::exchange(counted_, {})) {
     auto* w = renewals_.find(number);

@@ -29,7 +29,7 @@ bool renewal_answers::may_share(const storage::lease_change& lease,
 renewal_answers::verdict renewal_answers::judge(const std::vector<lease_id>& ids, index_t index,
                                                 const storage::access_rights& rights, user_id renewed_for) {
   if (!leases_ || !unapplied_.begins_by(facts_.applied)) return must_ask_storage{};
-  if (index > unapplied_.last()) return must_wait{};
+  if (index > unapplied_.last() || !unapplied_.decode_upto(index)) return must_wait{};
   query_result found{.revision = facts_.revision, .compacted = facts_.compacted, .items = {}};
   bool are_renewed = true;
   for (const auto id : ids) {

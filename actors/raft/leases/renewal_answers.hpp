@@ -15,7 +15,7 @@ namespace troupe {
 /// Pure; one owner.
 class renewal_answers {
 public:
-  /// Ask again when the entry is applied or, if it is none, when more are committed.
+  /// Ask again when the entry is applied or, if it is none, in a later turn.
   struct must_wait {
     std::optional<index_t> for_entry;
   };
@@ -28,6 +28,8 @@ public:
   /// These entries were given to the storage actor.
   void applying(const std::vector<entry>& entries) { unapplied_.add(entries); }
   void applied(const applied_notice& notice);
+  /// Allows judge() a bounded amount of further work.
+  void begin_turn() { unapplied_.begin_turn(); }
   /// Whether a renewal that was told this may get further now.
   bool has_passed(const must_wait& wait) const {
     return !wait.for_entry || *wait.for_entry <= facts_.applied;

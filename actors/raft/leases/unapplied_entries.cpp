@@ -48,11 +48,14 @@ void unapplied_entries::effects::add(const command& c, index_t index) {
   }
 }
 
-void unapplied_entries::decode_upto(index_t index) {
-  if (encoded_.empty() || encoded_.front().first > index) return;
+bool unapplied_entries::decode_upto(index_t index) {
+  const auto is_done = [&] { return encoded_.empty() || encoded_.front().first > index; };
+  if (is_done() || decoded_in_turn_ >= turn_bytes) return is_done();
   auto& found = decoded_.emplace_back(effects{encoded_.front().first, index});
-  for (; !encoded_.empty() && encoded_.front().first <= index; encoded_.pop_front()) {
+  for (; !is_done() && decoded_in_turn_ < turn_bytes; encoded_.pop_front()) {
     const auto& [at, bytes] = encoded_.front();
+    found.last = at;
+    decoded_in_turn_ += bytes.size();
     if (const auto decoded = decode_command(bytes.view()))
       found.add(*decoded, at);
     else
@@ -60,11 +63,11 @@ void unapplied_entries::decode_upto(index_t index) {
   }
   if (!std::ranges::is_sorted(found.keys)) std::ranges::sort(found.keys);
   std::ranges::sort(found.leases);
+  return is_done();
 }
 
 std::optional<index_t> unapplied_entries::affecting(lease_id id, const storage::lease_change* state,
-                                                    index_t upto) {
-  decode_upto(upto);
+                                                    index_t upto) const {
   std::optional<index_t> found;
   const auto note = [&](index_t index) {
     if (index > before_ && index <= upto) found = index;

@@ -17,6 +17,9 @@ namespace troupe {
 /// only if a renewal would otherwise have to wait for it.
 class unapplied_entries {
 public:
+  /// A turn decodes entries until it has had so many bytes.
+  static constexpr std::size_t turn_bytes = 2U << 20;
+
   /// These were given to the storage actor.
   void add(const std::vector<entry>& entries);
   /// Forgets the entries up to this one.
@@ -26,9 +29,13 @@ public:
   index_t last() const { return last_; }
   /// Whether it has all entries after `after`, up to last().
   bool begins_by(index_t after) const { return before_ <= after; }
+  /// Decodes the entries up to this one. Returns false if that needs another turn.
+  bool decode_upto(index_t index);
+  void begin_turn() { decoded_in_turn_ = 0; }
   /// Returns an entry up to `upto` that could change the permissions of anyone, or this lease. `state` is
-  /// null if the lease does not exist. Returns nothing if there is certainly none.
-  std::optional<index_t> affecting(lease_id id, const storage::lease_change* state, index_t upto);
+  /// null if the lease does not exist. Returns nothing if there is certainly none. Precondition:
+  /// decode_upto(upto).
+  std::optional<index_t> affecting(lease_id id, const storage::lease_change* state, index_t upto) const;
 
 private:
   template <class T>
@@ -45,12 +52,11 @@ private:
     void add(const command& c, index_t index);
   };
 
-  void decode_upto(index_t index);
-
   index_t before_; ///< All entries after this one are in `decoded_` or `encoded_`.
   index_t last_;
   std::deque<effects> decoded_;
   std::deque<std::pair<index_t, blob>> encoded_; ///< the commands after those
+  std::size_t decoded_in_turn_ = 0;
 };
 
 } // namespace troupe

@@ -133,13 +133,13 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
-  const bool queues = costly_.must_wait(work, pending_.charges());
-  if (queues) {
+  // A write that may make room must not queue behind those that wait for room.
+  p.never_held = pending_.would_hold(p) && !could_grow(p.command);
+  const bool queues = !p.never_held && costly_.must_wait(work, pending_.charges());
+  if (queues)
     p.state = pending_write::phase::queued;
-  } else {
+  else
     p.charge = costly_.charge_of(work);
-    p.never_held = pending_.would_hold(p) && !could_grow(p.command);
-  }
   const auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{});
   if (!number) return ctx_.answers.refuse(caller, r.id, overloaded());
   if (queues)

@@ -21,8 +21,9 @@ std::vector<std::uint64_t> costly_writes::to_estimate() {
 std::vector<std::uint64_t> costly_writes::estimated(const std::vector<storage::work_t>& work) {
   std::vector<std::uint64_t> light;
   const auto numbers = std::exchange(estimating_, {});
-  for (std::size_t i = 0; i < numbers.size(); ++i) {
-    const auto found = waiting_.find(numbers[i]);
+  unknown_.insert(unknown_.begin(), numbers.begin() + std::ssize(work), numbers.end());
+  for (std::size_t i = 0; i < work.size(); ++i) {
+    const auto found = waiting_.find(numbers.at(i));
     if (found == waiting_.end()) continue;
     found->second = work.at(i);
     if (charge_of(found->second) != 0) continue;

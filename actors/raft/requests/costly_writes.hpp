@@ -46,13 +46,12 @@ public:
 
   /// Returns the next writes whose work has to be estimated; none while estimated() is still to be called.
   std::vector<std::uint64_t> to_estimate();
-  /// Takes the estimates for those, and removes and returns the writes that are light.
+  /// Takes the estimates for the first of those, and removes and returns the writes that are light.
   std::vector<std::uint64_t> estimated(const std::vector<storage::work_t>& work);
   /// Removes and returns the oldest write if it may go on.
   std::optional<admitted> admit_next(storage::work_t on_the_way);
 
 private:
-  /// Bounds the turn in which the storage actor estimates them.
   static constexpr std::size_t estimated_at_once = 256;
 
   bool fits(estimate work, storage::work_t on_the_way) const {

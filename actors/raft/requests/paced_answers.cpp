@@ -37,7 +37,7 @@ void paced_answers::answer_write(const pending_write& w, command_result result) 
   auto keys = may_wait ? keys_of_bulk(w.command) : std::nullopt;
   if (!keys || !congested_.overlaps(keys->start, keys->end))
     return ctx_.answers.add(w.caller, answer{w.id, std::move(result)});
-  const auto wait_ms = std::min(wait_ms_max, (w.due.end_ms(ctx_.now_ms) - ctx_.now_ms) / 2);
+  const auto wait_ms = std::min(wait_ms_max, (w.due.end_ms(ctx_.now_ms) - ctx_.now_ms) / 5);
   waiting_.push_back({w.caller, answer{w.id, std::move(result)}, *std::move(keys), ctx_.due_in(wait_ms)});
 }
 

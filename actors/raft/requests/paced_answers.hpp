@@ -18,7 +18,8 @@ public:
   static constexpr std::size_t bulk_bytes = 64 << 10;
   /// Further answers do not wait.
   static constexpr std::size_t waiting_max = 1'024;
-  /// An answer waits at most this long, and no longer than half of the time that its request has left.
+  /// An answer waits at most this long, and no longer than a fifth of the time that its request has left:
+  /// after a quarter, the C++ client would leave this node.
   static constexpr std::int64_t wait_ms_max = 2'500;
 
   explicit paced_answers(raft_context& ctx) : ctx_(ctx) {}

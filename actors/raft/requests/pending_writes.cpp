@@ -27,7 +27,10 @@ std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t commit
   auto number = next_number(committed);
   if (proposal_number::index_before(number) > committed) return std::nullopt;
   if (w.state == pending_write::phase::queued) {
-    if (held_bytes_ != 0 && held_bytes_ + w.command.size() > room_.held_bytes) return std::nullopt;
+    // It may also take the room of the writes that are not held, since it would be one of them if it were
+    // light.
+    const auto all = bytes_ + w.command.size();
+    if (held_bytes_ != 0 && all > room_.bytes && all - room_.bytes > room_.held_bytes) return std::nullopt;
     held_bytes_ += w.command.size();
   } else if (would_hold(w)) {
     if (!was_queued && !held_.empty() && held_bytes_ + w.command.size() > room_.held_bytes)

@@ -40,6 +40,16 @@ std::size_t size_in_format(const command& c, format_version version) {
   return 1 + archived_size(c, level_of_format(version));
 }
 
+/// Returns about the size of the encoding. Most commands are a single put, for which counting is not worth
+/// its time.
+std::size_t size_to_reserve(const command& c, format_version version) {
+  constexpr std::size_t other_bytes = 128;
+  const auto* t = std::get_if<transaction>(&c.body);
+  const bool is_single = t && t->compares.empty() && t->failure.empty() && t->success.size() == 1;
+  const auto* put = is_single ? std::get_if<put_operation>(&t->success.front()) : nullptr;
+  return put ? put->key.size() + put->value.size() + other_bytes : size_in_format(c, version);
+}
+
 /// Every node decodes every entry. With a single return, the command is not moved once more.
 result<command> decode_in_format(std::string_view bytes, format_version version, caller_id author) {
   auto c = decode<command>(bytes, "command", level_of_format(version));
@@ -62,7 +72,7 @@ std::size_t encoded_size(const operation& op) {
 blob encode_command(const command& c) {
   const auto version = format_of(c);
   std::string out;
-  out.reserve(size_in_format(c, version));
+  out.reserve(size_to_reserve(c, version));
   out.push_back(static_cast<char>(version));
   encode_to(out, c, level_of_format(version));
   return c.author ? with_author(out, c.author) : blob{out};

@@ -313,6 +313,7 @@ TEST_F(rich_transaction, agrees_with_a_model) {
                           outcome::revision_compacted, outcome::revision_in_future})
     EXPECT_GT(codes[code], 0);
   EXPECT_GT(interrupted, 0U);
+  step_reads(work::unlimited); // An open read keeps its history.
   d.apply(compacting(d.m.revision().value));
   d.m.compact_some(SIZE_MAX);
   EXPECT_EQ(d.m.history_bytes(), 0U);

@@ -38,6 +38,12 @@ def change_value(node, old, new):
     node.start().wait_ready()
 
 
+def let_n1_lead_all(cluster):
+    """A restarted node can win an election before its last link is up, and a comparison needs the link."""
+    Cli(peers(cluster)).ok("transfer", "n1")
+    cluster.wait_settled()
+
+
 def hashkv(node, *arguments):
     done = subprocess.run(["etcdctl", "--endpoints", node.etcd_address, "endpoint", "hashkv", "-w", "json", *arguments],
                           capture_output=True, text=True, timeout=30)
@@ -78,7 +84,7 @@ def test_a_leader_that_differs_is_quarantined_and_keeps_voting(make_cluster):
     assert "future revision" in hashkv(second, "--rev", "3")
     change_value(odd, b"one hundred", b"two hundred")
     assert hashkv(odd) != hashkv(second)
-    cli.ok("transfer", "n1")
+    let_n1_lead_all(cluster)
 
     assert results(cli) == {"n1": "quarantined", "n2": "agrees", "n3": "agrees"}
     wait_until(lambda: cluster.leader() is not odd, 20, "another leader")
@@ -125,7 +131,7 @@ def test_a_new_full_backup_follows_that_of_a_node_that_differs(make_cluster, tmp
     odd.config_path = cluster.folder / "eager.toml"
     odd.config_path.write_text(cluster.config_path.read_text().replace("[backup]\n", '[backup]\nevery = "1s"\n'))
     change_value(odd, b"one hundred", b"two hundred")
-    cli.ok("transfer", "n1")
+    let_n1_lead_all(cluster)
     wait_until(lambda: set(target.glob("*/full/*Z")) - good, 20, "n1 uploads its state")
 
     assert results(cli)["n1"] == "quarantined"

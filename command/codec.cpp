@@ -45,8 +45,7 @@ std::size_t size_in_format(const command& c, format_version version) {
 std::size_t size_to_reserve(const command& c, format_version version) {
   constexpr std::size_t other_bytes = 128;
   const auto* t = std::get_if<transaction>(&c.body);
-  const bool is_single = t && t->compares.empty() && t->failure.empty() && t->success.size() == 1;
-  const auto* put = is_single ? std::get_if<put_operation>(&t->success.front()) : nullptr;
+  const auto* put = t ? t->single_put() : nullptr;
   return put ? put->key.size() + put->value.size() + other_bytes : size_in_format(c, version);
 }
 

@@ -24,10 +24,8 @@ namespace {
 } // namespace
 
 format_version transaction::format() const {
-  // Every node asks this of every command, and most commands are one put.
-  if (success.size() == 1 && failure.empty() && compares.empty() && !keep_order)
-    if (const auto* put = std::get_if<put_operation>(&success.front())) return put->format();
-  return highest_format(*this);
+  const auto* put = single_put();
+  return put != nullptr && !keep_order ? put->format() : highest_format(*this);
 }
 
 bool transaction::may_grow() const {

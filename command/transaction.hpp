@@ -59,9 +59,17 @@ struct transaction {
   bool may_grow() const;
   bool only_reads() const;
   bool is_rich() const { return format() >= command_format_version_rich; }
+  /// Returns the put that is all of this transaction, or null. Most commands are one, and take shortcuts.
+  const put_operation* single_put() const;
 
   friend bool operator==(const transaction&, const transaction&) = default;
 };
+
+inline const put_operation* transaction::single_put() const {
+  return success.size() == 1 && failure.empty() && compares.empty()
+             ? std::get_if<put_operation>(&success.front())
+             : nullptr;
+}
 
 /// Answers a nested transaction.
 struct transaction_result {

@@ -46,9 +46,7 @@ private:
   }
 
   void add(const transaction& t) {
-    // Most entries are a single put.
-    if (t.compares.empty() && t.failure.empty() && t.success.size() == 1)
-      if (const auto* put = std::get_if<put_operation>(&t.success.front())) return add(*put);
+    if (const auto* put = t.single_put()) return add(*put);
     any_part(t, [this](const auto& part) {
       this->add(part);
       return sum_ > enough_ || !is_known_;

@@ -156,6 +156,32 @@ TEST_F(memory_limit_test, puts_wait_for_an_indexer_that_lags_and_deletes_pass_th
   EXPECT_TRUE(is_applied(9));
 }
 
+TEST_F(memory_limit_test, a_costly_deletion_passes_the_costly_writes_that_wait_for_memory) {
+  memory->indexed = 0;
+  put(1, 7 * percent);
+  apply();
+  put(2, 2 * percent);
+  put(3, 2 * percent);
+  transaction many;
+  for (int i = 0; i < 10'000; ++i)
+    many.success.emplace_back(delete_operation{"k" + std::to_string(i)});
+  accept({4, 5'000, write_request{encode_command(command_of(std::move(many)))}});
+  apply();
+  EXPECT_FALSE(n1.answer_to(2) || n1.answer_to(3));
+  EXPECT_TRUE(is_applied(4));
+}
+
+TEST_F(memory_limit_test, costly_writes_that_queue_may_take_the_room_that_they_would_have_if_they_did_not) {
+  pending_writes pending{100, 1'000};
+  pending.set_room({.bytes = 300, .held_bytes = 100});
+  pending_write queued;
+  queued.state = pending_write::phase::queued;
+  queued.command = blob{std::string(100, 'c')};
+  for (int i = 0; i < 4; ++i)
+    EXPECT_TRUE(pending.add(queued, index_t{1}));
+  EXPECT_FALSE(pending.add(queued, index_t{1}));
+}
+
 TEST_F(memory_limit_test, waiting_puts_are_bounded_and_refused_when_the_node_turns_out_full) {
   memory->indexed = 0;
   put(1, 7 * percent);

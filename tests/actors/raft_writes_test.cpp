@@ -105,11 +105,12 @@ TEST_F(raft_writes_test, a_costly_write_whose_time_ends_in_the_queue_was_certain
 
 TEST_F(raft_writes_test, only_the_bulk_writes_of_congested_keys_wait_for_the_indexer) {
   group.elect("n1");
-  const auto accept_bulk = [this](std::uint64_t id, const std::string& prefix) {
+  const auto accept_bulk = [this](std::uint64_t id, const std::string& prefix,
+                                  std::uint32_t timeout_ms = 60'000) {
     transaction bulk;
     for (std::size_t i = 0; i < paced_answers::bulk_operations; ++i)
       bulk.success.push_back(storage::testing::put_of(prefix + std::to_string(i), "v"));
-    accept({id, 60'000, write_request{encode_command(command_of(bulk))}});
+    accept({id, timeout_ms, write_request{encode_command(command_of(bulk))}});
     apply();
   };
   writes.paced().congestion_changed(key_ranges{{"k"}});
@@ -123,7 +124,11 @@ TEST_F(raft_writes_test, only_the_bulk_writes_of_congested_keys_wait_for_the_ind
 
   writes.paced().congestion_changed(key_ranges{{"k"}});
   accept_bulk(4, "k");
+  accept_bulk(5, "k", 1'000);
   time_is(1);
+  time_is(250);
+  EXPECT_TRUE(is_applied(5)) << "after a quarter of its timeout, the C++ client would try another node";
+  EXPECT_FALSE(n1.answer_to(4));
   time_is(1 + paced_answers::wait_ms_max);
   EXPECT_TRUE(is_applied(4)) << "an indexer that stands still fails no write";
 }

@@ -137,6 +137,31 @@ TEST_F(storage_actor_test, a_read_passes_a_long_batch_of_entries) {
   EXPECT_EQ(raft.last<applied_notice>().facts.applied, index_t{3'000});
 }
 
+TEST_F(storage_actor_test, a_get_of_the_newest_value_passes_many_gets_of_old_ones) {
+  put_many(1, 2);
+  query_batch batch;
+  const auto add = [&](std::uint64_t id, std::optional<revision_t> at) {
+    batch.queries.push_back({sink.as<answer_sink_actor>(), id, get_query{"k1", at}, {now, 1'000}});
+  };
+  for (std::uint64_t id = 1; id <= 100; ++id)
+    add(id, revision_t{1});
+  add(0, std::nullopt);
+  raft.tell(actor, std::move(batch));
+  s.run();
+  const auto all = answers();
+  ASSERT_EQ(all.size(), 101U);
+  EXPECT_LT(std::ranges::find(all, 0U, &answer::id) - all.begin(), 50);
+}
+
+TEST_F(storage_actor_test, one_turn_estimates_only_as_much_work_as_it_could_apply) {
+  transaction bulk;
+  for (int i = 0; i < 600; ++i)
+    bulk.success.push_back(storage::testing::put_of("k" + std::to_string(i), "v"));
+  caller.tell(actor, work_request{std::vector(10, encode_command(command_of(bulk))), INT64_MAX});
+  s.run();
+  EXPECT_EQ(caller.last<work_estimates>().of_commands.size(), 2U);
+}
+
 TEST_F(storage_actor_test, a_costly_entry_is_applied_aside_and_no_read_sees_half_of_it) {
   const probe aside{s};
   storage_options o;

@@ -7,6 +7,11 @@
 
 namespace troupe {
 
+bool key_ranges::range::has_prefix(std::string_view prefix) const {
+  const auto after = prefix_end(prefix);
+  return start.starts_with(prefix) && (after.empty() || (!end.empty() && end <= after));
+}
+
 key_ranges::key_ranges(std::vector<std::string> prefixes) {
   std::ranges::sort(prefixes);
   for (auto& prefix : prefixes) {

@@ -14,6 +14,9 @@ public:
   struct range {
     std::string start;
     std::string end;
+
+    /// Whether all its keys begin with the prefix.
+    bool has_prefix(std::string_view prefix) const;
     friend bool operator==(const range&, const range&) = default;
   };
 

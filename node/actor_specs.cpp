@@ -256,6 +256,7 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
     o.named_models = named_workers(*p, &model_actors::queries);
     o.supervisor = supervisor;
     o.memory = p->memory;
+    o.worker_turns = {p->turns, &p->turns->of("index_worker")};
     // Only 32 bits: the seed is visible in cursors, and shorter ones are easier to handle.
     o.seed = p->random() & 0xffff'ffff;
     o.report = [m = p->searches](const search_status& s, const search::engine::sizes& z) { m->show(s, z); };

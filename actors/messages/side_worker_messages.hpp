@@ -1,7 +1,7 @@
 #pragma once
 
-// Messages of a side worker, which does the long jobs of an actor that shares its thread with consensus.
-// They stay within a node.
+// Messages of a side worker, which does the long jobs of an actor that others wait for. They stay within a
+// node.
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
@@ -17,7 +17,7 @@ struct long_job {
 struct long_job_done {};
 
 using side_worker_actor = caf::typed_actor<
-    // from storage, or from a client endpoint
+    // from storage, a client endpoint or the indexer
     caf::replies_to<long_job>::with<long_job_done>>;
 
 } // namespace troupe

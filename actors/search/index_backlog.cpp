@@ -27,9 +27,7 @@ bool index_backlog::has_keys_among(const std::string& queue, const key_ranges& k
   if (!queue.empty()) return keys.overlaps(queue, prefix_end(queue));
   const auto is_within_a_collection = [this](const key_ranges::range& range) {
     const auto* in = collections_.of_key(range.start);
-    if (in == nullptr || in->settings.prefix.empty()) return false;
-    const auto end = prefix_end(in->settings.prefix);
-    return end.empty() || (!range.end.empty() && range.end <= end);
+    return in != nullptr && !in->settings.prefix.empty() && range.has_prefix(in->settings.prefix);
   };
   return (!synonyms_key_.empty() && keys.contains(synonyms_key_)) ||
          !std::ranges::all_of(keys.ranges(), is_within_a_collection);

@@ -21,16 +21,11 @@ constexpr std::int64_t searched_lately_ms = 1'000;
 index_follower::index_follower(indexer_context& context, saved_indexes& saved, storage_actor storage,
                                std::function<void()> advanced)
     : context_(context), options_(context.options()), saved_(saved), storage_(std::move(storage)),
-      advanced_(std::move(advanced)), memory_(options_.memory), updates_(context, memory_,
-                                                                         {[this] {
-                                                                            progress_changed();
-                                                                            go_on_scanning();
-                                                                          },
-                                                                          [this] { give_up_indexes(); }}) {
+      advanced_(std::move(advanced)), memory_(options_.memory),
+      updates_(context, {[this] { after_indexing(); }, [this] { give_up_indexes(); }}) {
   context_.on_settled = [this] {
     updates_.rebuild_changed();
-    progress_changed();
-    go_on_scanning();
+    after_indexing();
   };
 }
 
@@ -189,7 +184,8 @@ void index_follower::pull_changes(bool refreshes) {
             in_this_start<const caf::error&>([this](const caf::error&) { fail(); }));
 }
 
-void index_follower::go_on_scanning() {
+void index_follower::after_indexing() {
+  progress_changed();
   const auto* pull = std::get_if<pulling>(&phase_);
   const bool is_quiet = (pull && pull->waits) || std::holds_alternative<resting>(phase_) ||
                         std::holds_alternative<idle>(phase_);
@@ -203,6 +199,11 @@ void index_follower::receive(storage::change_batch& batch, bool keeps,
   if (keeps_documents(batch.embedding.model, batch.collections) != keeps) return start();
   phase_ = pulling{};
   note_access(batch.access);
+  if (updates_.must_wait(scan)) {
+    context_.worker().when_idle(in_this_start<>(
+        [this, keeps, scan, arrived = std::move(batch)]() mutable { receive(arrived, keeps, scan); }));
+    return advanced_();
+  }
   if (deliberately(bug::search_sees_half_a_batch)) {
     auto half = batch.items;
     half.resize(half.size() / 2);
@@ -280,7 +281,9 @@ void index_follower::follow(storage::change_batch& batch, bool keeps,
 void index_follower::progress_changed() {
   const bool was_ready = context_.progress.ready;
   publish_progress();
-  if (options_.memory->is_tight()) publish(context_.size()); // for the message of a refusal
+  // The message of a refusal names the size of the indexes.
+  if (options_.memory->is_tight() && !context_.index().has_lent(search::part_set::all()))
+    publish(context_.size());
   const auto& reached = context_.progress;
   if (reached.ready && marks_.adopts_until && reached.indexed >= *marks_.adopts_until) {
     marks_.adopts_until.reset();
@@ -289,11 +292,12 @@ void index_follower::progress_changed() {
       context_.want_merge();
     }));
   }
-  if (reached.ready && !was_ready && !memory_.is_short()) {
-    const auto size = context_.index().size();
-    spdlog::info("indexer: ready revision={} documents={} terms={} vectors={}", reached.indexed.value,
-                 size.documents, size.terms, size.vectors);
-  }
+  if (reached.ready && !was_ready && !memory_.is_short())
+    context_.worker().when_idle(in_this_start<>([this, revision = reached.indexed] {
+      const auto size = context_.index().size();
+      spdlog::info("indexer: ready revision={} documents={} terms={} vectors={}", revision.value,
+                   size.documents, size.terms, size.vectors);
+    }));
   advanced_();
 }
 

@@ -98,8 +98,8 @@ private:
   void note_vectors(storage::change_batch& batch);
   /// Call when changes have been fetched or indexed.
   void progress_changed();
-  /// Asks for the next values of a scan, if it waits for changes only.
-  void go_on_scanning();
+  /// As progress_changed(). Also asks for the next values of a scan, if it waits for changes only.
+  void after_indexing();
   void use_model(search::catalog& index, const storage::embedding_state& embedding);
   void give_up_indexes();
   void publish_progress();

@@ -17,6 +17,12 @@ index_gate::reader index_gate::add_saver(std::function<bool()> is_wanted, part_s
   return who;
 }
 
+index_gate::reader index_gate::add_writer(part_set parts) {
+  const auto who = ++last_;
+  readers_.emplace(who, open_reader{kind::writer, {who, {}}, std::move(parts)});
+  return who;
+}
+
 void index_gate::change(std::function<void()> action, changed_parts parts) {
   changes_.push_back({++last_, std::move(action), std::move(parts)});
   proceed();
@@ -43,7 +49,8 @@ bool index_gate::may_go_on(const open_reader& one) const {
 index_gate::waiting_search index_gate::remove(reader who) {
   auto one = std::move(readers_.at(who));
   readers_.erase(who);
-  if (one.is != kind::saver) --(one.is == kind::slow ? slow_ : quick_);
+  if (one.is == kind::quick) --quick_;
+  if (one.is == kind::slow) --slow_;
   return std::move(one.of);
 }
 
@@ -86,15 +93,17 @@ void index_gate::proceed() {
 
 /// A change waits for the open readers of its parts, and for the searches of them that came before it. It
 /// also lets the earlier searches of other parts begin that lack only a thread. A change may take long, and
-/// otherwise only one search for each thread would begin between two of them.
+/// otherwise only one search for each thread would begin between two of them. It passes an earlier change of
+/// its parts only if that has to wait long, or else one writer after the other could starve that change.
 bool index_gate::may_change(const waiting_change& one) const {
   if (readers_.empty() && waiting_.empty()) return true;
   const auto parts = one.parts();
   for (const auto& [who, open] : readers_)
     if (!(open.is == kind::saver && open.answer) && open.parts.overlaps(parts)) return false;
+  if (way_of(one.number, parts) == way::blocked) return false;
   for (auto next = waiting_.begin(); next != waiting_.end() && next->number < one.number; ++next)
     if (const auto read = next->what.parts();
-        read && (read->overlaps(parts) || way_of(next->number, *read) != way::blocked))
+        read && !has_writer(*read) && (read->overlaps(parts) || way_of(next->number, *read) != way::blocked))
       return false;
   return true;
 }
@@ -111,13 +120,20 @@ bool index_gate::make_a_change() {
 bool index_gate::is_held(const part_set& parts, bool counts_saver) const {
   return std::ranges::any_of(readers_, [&](const auto& entry) {
     const auto& one = entry.second;
-    const bool is_long =
-        one.is == kind::saver ? counts_saver && !one.answer : one.is == kind::slow && !one.passes;
+    const bool is_long = one.is == kind::writer || (one.is == kind::slow && !one.passes) ||
+                         (one.is == kind::saver && counts_saver && !one.answer);
     return is_long && one.parts.overlaps(parts);
   });
 }
 
+bool index_gate::has_writer(const part_set& parts) const {
+  return std::ranges::any_of(readers_, [&](const auto& entry) {
+    return entry.second.is == kind::writer && entry.second.parts.overlaps(parts);
+  });
+}
+
 index_gate::way index_gate::way_of(arrival number, const part_set& parts) const {
+  if (has_writer(parts)) return way::blocked;
   auto found = way::free;
   for (auto next = changes_.begin(); next != changes_.end() && next->number < number; ++next) {
     const auto changed = next->parts();
@@ -166,7 +182,7 @@ bool index_gate::resume_saver() {
     const auto changed = change.parts();
     return changed.overlaps(one.parts) && !is_held(changed, false);
   };
-  if (is_wanted && std::ranges::any_of(changes_, comes_first)) return false;
+  if (is_wanted && (has_writer(one.parts) || std::ranges::any_of(changes_, comes_first))) return false;
   paused_savers_.pop_front();
   std::exchange(one.answer, nullptr)(is_wanted);
   return true;

@@ -2,8 +2,8 @@
 
 // Decides who reads the index, and when it changes. Readers are searches and the saver; they run on other
 // threads, in turns of a few milliseconds. A part of the index changes only while no search that reads it is
-// open, and the saver is between two turns or writes another part. Decision 30 gives the reasons for the
-// rules.
+// open, and the saver is between two turns or writes another part. A change may go on on another thread as a
+// writer, which keeps all others out of its parts. Decision 30 gives the reasons for the rules.
 
 #include "search/engine/part_set.hpp"
 
@@ -50,6 +50,8 @@ public:
   void add_search(search one);
   /// The saver's first turn begins at once, so call this from a change of these parts.
   reader add_saver(std::function<bool()> is_wanted, part_set parts = part_set::all());
+  /// Keeps these parts to itself until end(). Call this from a change of them.
+  reader add_writer(part_set parts);
   /// Calls the function when nobody reads these parts. A change does not wait for one of other parts.
   void change(std::function<void()> action, changed_parts parts = part_set::all);
 
@@ -74,6 +76,7 @@ private:
     quick, ///< in its first turn
     slow,
     saver,
+    writer,
   };
   struct waiting_search {
     arrival number;
@@ -99,6 +102,7 @@ private:
   bool may_change(const waiting_change& one) const;
   /// Whether a change of these parts has to wait long, so that later searches may pass it.
   bool is_held(const part_set& parts, bool counts_saver = true) const;
+  bool has_writer(const part_set& parts) const;
   way way_of(arrival number, const part_set& parts) const;
   bool begin_one(std::deque<waiting_search>& from, kind as);
   bool may_go_on(const open_reader& one) const;

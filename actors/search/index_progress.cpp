@@ -25,7 +25,7 @@ revision_t index_progress::vectors_for(const search_request& request, const coll
   } else {
     const auto is_in_collection = [&](const key_ranges::range& keys) {
       const auto* one = collections.of_key(keys.start);
-      return one && key_ranges{{one->settings.prefix}}.covers(keys.start, keys.end);
+      return one && keys.has_prefix(one->settings.prefix);
     };
     if (!std::ranges::all_of(readable.ranges(), is_in_collection)) count(nullptr);
     for (const auto& row : collections.rows())

@@ -23,6 +23,10 @@ backlog_limits limits_of(const indexer_options& options) {
 
 } // namespace
 
+index_updates::index_updates(indexer_context& context, handlers on)
+    : context_(context), own_memory_(std::make_shared<index_memory>(context.options().memory)),
+      worker_memory_(std::make_shared<index_memory>(context.options().memory)), on_(std::move(on)) {}
+
 void index_updates::reset(index_progress reached) {
   const auto& options = context_.options();
   context_.backlog = index_backlog{limits_of(options), options.scope.synonyms_key, context_.index().table(),
@@ -50,6 +54,12 @@ std::optional<planned_scan> index_updates::next_scan() const {
     return planned_scan{*lost};
   if (!rebuild) return std::nullopt;
   return planned_scan{{std::max(rebuild->prefix, rebuild->from), prefix_end(rebuild->prefix)}, rebuild};
+}
+
+bool index_updates::must_wait(const std::optional<planned_scan>& scan) const {
+  return scan && !scan->of_rebuild &&
+         std::ranges::any_of(context_.index().parts_that_know(key_ranges::union_of({scan->keys})),
+                             &search::catalog_part::is_lent);
 }
 
 /// The keys that only the index has were deleted.
@@ -123,14 +133,19 @@ void index_updates::resume() {
     if (stepping_.insert(queue).second) step_later(queue);
 }
 
+bool index_updates::is_long(const std::string& queue) const {
+  return context_.backlog.bytes_in(queue) > context_.options().step_bytes;
+}
+
 void index_updates::step_later(const std::string& queue) {
-  context_.later([this, queue, resets = resets_] {
+  const auto begin = [this, queue, resets = resets_] {
     if (resets != resets_) return;
     if (is_fetching_)
       stepping_.erase(queue); // It goes on when the batches are complete.
     else
       step(queue);
-  });
+  };
+  context_.later([this, queue, begin] { is_long(queue) ? context_.worker().in_turn(begin) : begin(); });
 }
 
 void index_updates::step(const std::string& queue) {
@@ -141,20 +156,36 @@ void index_updates::step(const std::string& queue) {
       [this, queue] { return context_.index().parts_changed_by(queue); });
 }
 
+/// The backlog counts the changes as indexed from the moment they are taken. That is right for every search,
+/// because none of their parts begins before they are.
 void index_updates::index_some(search::catalog& index, const std::string& queue) {
-  auto next = context_.backlog.take(queue, context_.options().step_bytes);
-  if (!next.changes.empty())
-    name_turn([first = next.changes.front().key, count = next.changes.size()] {
-      return "indexing " + std::to_string(count) + " changes, the first of " + quoted_key(first);
-    });
-  if (!index_changes{index, memory_}.put_all(next.changes)) return on_.out_of_memory();
-  if (context_.backlog.is_ready(queue))
-    step_later(queue);
-  else
-    stepping_.erase(queue);
-  context_.want_merge();
-  report_congestion();
-  if (end_portion(index) || next.ends_group) on_.indexed();
+  struct outcome {
+    index_backlog::step taken;
+    bool fits = false;
+  };
+  const bool by_worker = is_long(queue);
+  const auto parts = index.parts_changed_by(queue);
+  const auto step =
+      std::make_shared<outcome>(outcome{context_.backlog.take(queue, context_.options().step_bytes)});
+  const auto work = [step, memory = by_worker ? worker_memory_ : own_memory_](search::catalog& into) {
+    auto changes = std::move(step->taken.changes);
+    if (!changes.empty())
+      name_turn([first = changes.front().key, count = changes.size()] {
+        return "indexing " + std::to_string(count) + " changes, the first of " + quoted_key(first);
+      });
+    step->fits = index_changes{into, *memory}.put_all(changes);
+  };
+  context_.do_work(by_worker, parts, work, [=, this, &index, resets = resets_] {
+    if (resets != resets_) return;
+    if (!step->fits) return on_.out_of_memory();
+    if (context_.backlog.is_ready(queue))
+      step_later(queue);
+    else
+      stepping_.erase(queue);
+    context_.want_merge(parts, by_worker);
+    report_congestion();
+    if (end_portion(index) || step->taken.ends_group) on_.indexed();
+  });
 }
 
 /// Returns whether the portion of a scan has just left the backlog.
@@ -165,7 +196,7 @@ bool index_updates::end_portion(search::catalog& index) {
   // again.
   if (ended.of_rebuild && !context_.backlog.has_lost(ended.keys))
     index.scanned(*ended.of_rebuild, ended.next);
-  context_.want_merge();
+  context_.want_merge({}); // The new engine may be complete.
   return true;
 }
 

@@ -1,8 +1,9 @@
 #pragma once
 
 // Indexes the backlog, a step at a time. The collections take turns, and each step waits at the gate only for
-// the searches of its own collection. It also says which values have to be scanned: those of a collection
-// that is being rebuilt, and those whose changes were lost.
+// the searches of its own collection. The indexer takes a step by itself if that empties the queue, and
+// leaves the others to the index worker. This class also says which values have to be scanned: those of a
+// collection that is being rebuilt, and those whose changes were lost.
 
 #include "actors/messages/storage_messages.hpp"
 #include "actors/search/index_memory.hpp"
@@ -25,9 +26,8 @@ public:
     std::function<void()> out_of_memory; ///< The index lacks changes now, and has to go.
   };
 
-  /// The first two arguments have to live as long.
-  index_updates(indexer_context& context, index_memory& memory, handlers on)
-      : context_(context), memory_(memory), on_(std::move(on)) {}
+  /// The context has to live as long.
+  index_updates(indexer_context& context, handlers on);
 
   /// Forgets all changes. The index has those up to `reached`.
   void reset(index_progress reached);
@@ -37,6 +37,8 @@ public:
   void rebuild_changed();
   /// Returns nothing while the last portion is not indexed.
   std::optional<planned_scan> next_scan() const;
+  /// Whether add() has to wait, because it would read keys that the index worker is changing.
+  bool must_wait(const std::optional<planned_scan>& scan) const;
   /// Takes the changes of a batch, and the values that `scan` has asked for.
   void add(storage::change_batch& batch, const std::optional<planned_scan>& scan);
   /// The batches so far have all changes up to here. Indexes a little of them at once.
@@ -57,12 +59,15 @@ private:
                     const change_queue::ticket& ticket);
   void step_later(const std::string& queue);
   void step(const std::string& queue);
+  bool is_long(const std::string& queue) const;
   void index_some(search::catalog& index, const std::string& queue);
   bool end_portion(search::catalog& index);
   void report_congestion();
 
   indexer_context& context_;
-  index_memory& memory_;
+  /// Each of the two threads that index counts its own bytes between two measurements.
+  std::shared_ptr<index_memory> own_memory_;
+  std::shared_ptr<index_memory> worker_memory_;
   handlers on_;
   std::uint64_t resets_ = 0;
   std::set<std::string> stepping_; ///< These queues have a step on its way.

@@ -33,7 +33,9 @@ public:
     follower.tend();
     dispatcher.trim_caches();
     report();
-    if (context.progress.ready) saved.tend(dispatcher.searches_wait());
+    context.worker().when_idle([this] {
+      if (context.progress.ready) saved.tend(dispatcher.searches_wait());
+    });
   }
 
   indexer_context context;
@@ -50,6 +52,10 @@ private:
   void report() {
     next_report_ms_ = context.now_ms() + report_period_ms;
     reported_ = {context.progress.ready, follower.embedding().id};
+    context.worker().when_idle([this] { send_report(); });
+  }
+
+  void send_report() {
     const auto size = context.size();
     auto status = follower.status();
     status.documents = size.documents;
@@ -81,7 +87,8 @@ indexer_actor::behavior_type indexer_behavior(indexer_pointer self, indexer_opti
     if (message.reason != caf::exit_reason::user_shutdown)
       return caf::scheduled_actor::default_exit_handler(actor, message);
     p->context.gate().close();
-    p->saved.stop([actor] { actor->quit(caf::exit_reason::user_shutdown); });
+    p->context.worker().when_idle(
+        [p, actor] { p->saved.stop([actor] { actor->quit(caf::exit_reason::user_shutdown); }); });
   });
   p->follower.start();
   return {

@@ -2,7 +2,7 @@
 
 // The indexer: a search engine that follows this node's key space. It fetches the changes after the log index
 // that it has reached, and indexes them in bounded steps, each collection at its own pace. Searches run in
-// workers that it starts, and a saver writes the index to disk.
+// workers that it starts, an index worker makes the long changes, and a saver writes the index to disk.
 
 #include "actors/messages/embedder_messages.hpp"
 #include "actors/messages/indexer_messages.hpp"
@@ -11,6 +11,7 @@
 #include "actors/node_memory.hpp"
 #include "actors/search/index_backlog.hpp"
 #include "base/file.hpp"
+#include "messages/turn_times.hpp"
 #include "search/engine/catalog.hpp"
 
 #include <caf/all.hpp>
@@ -42,7 +43,8 @@ struct indexer_options {
   std::uint64_t seed = 1;                      ///< of the graph; also the incarnation in cursors
   std::size_t pull_changes = 8'192;            ///< that one request fetches
   std::size_t scan_bytes = 256 * 1024;         ///< of the values in one portion of a scan
-  std::size_t step_bytes = 64 * 1024;          ///< of the changes that one step indexes
+  /// Of the changes that one step indexes. If more of a collection wait, the index worker takes them.
+  std::size_t step_bytes = 64 * 1024;
   backlog_limits backlog = {};
   file_system* files = nullptr;                ///< null: no index is saved
   std::string vector_file;                     ///< path of the saved vector graph
@@ -75,6 +77,7 @@ struct indexer_options {
   /// Workers and saver have threads of their own. False: they share the scheduler's, and so cannot pause.
   bool own_threads = false;
   reader_turns turns = {};
+  std::shared_ptr<turn_record> worker_turns = {}; ///< of the index worker; null: they are not timed
   std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
   supervisor_actor supervisor = {}; ///< is told of a value that cannot be read
 
@@ -93,6 +96,14 @@ struct indexer_state {
   const search::catalog* index() const;
 };
 using indexer_pointer = indexer_actor::stateful_pointer<indexer_state>;
+
+/// Starts a worker or the saver, which ends with the indexer, and the indexer with it.
+template <class Behavior, class... Arguments>
+auto spawn_for_indexer(indexer_pointer self, const indexer_options& options, Behavior behavior,
+                       const Arguments&... arguments) {
+  return options.own_threads ? self->spawn<caf::detached + caf::linked>(behavior, arguments...)
+                             : self->spawn<caf::linked>(behavior, arguments...);
+}
 
 /// `worker` embeds queries; null when this node makes no vectors of the options' model. `raft` receives
 /// search_reports.

@@ -2,11 +2,17 @@
 
 namespace troupe {
 
-indexer_context::indexer_context(indexer_pointer self, indexer_options options)
-    : self_(self), gate_(options.threads) {
+namespace {
+
+std::shared_ptr<const indexer_options> completed(indexer_options options) {
   if (!options.own_threads) options.turns = {INT64_MAX, INT64_MAX, INT64_MAX};
-  options_ = std::make_shared<const indexer_options>(std::move(options));
+  return std::make_shared<const indexer_options>(std::move(options));
 }
+
+} // namespace
+
+indexer_context::indexer_context(indexer_pointer self, indexer_options options)
+    : self_(self), options_(completed(std::move(options))), gate_(options_->threads) {}
 
 void indexer_context::change(change_action action, index_gate::changed_parts parts) {
   gate_.change(
@@ -15,6 +21,13 @@ void indexer_context::change(change_action action, index_gate::changed_parts par
         action(*held);
       },
       std::move(parts));
+}
+
+void indexer_context::do_work(bool is_long, const search::part_set& parts, const change_action& work,
+                              const std::function<void()>& then) {
+  if (is_long) return worker_.run(index_, parts, work, then);
+  work(*index_);
+  then();
 }
 
 void indexer_context::want_step() {
@@ -37,18 +50,29 @@ void indexer_context::take_steps() {
   if (!to_merge_.empty()) {
     const auto name = std::move(to_merge_.front());
     to_merge_.pop_front();
-    const auto merge = [this, name](search::catalog& index) {
-      index.merge_part(name);
-      want_merge();
-    };
-    change(merge, [name] { return search::part_set{name}; });
+    merge(name, false);
   }
   want_step();
 }
 
-void indexer_context::want_merge() {
-  for (auto& name : index_->take_parts_with_work())
-    to_merge_.push_back(std::move(name));
+void indexer_context::merge(const std::string& name, bool is_long) {
+  const search::part_set part{name};
+  const auto work = [name](search::catalog& index) { index.merge_part(name); };
+  const auto go_on = [this, name, part] {
+    merging_.erase(name);
+    want_merge(part, true);
+  };
+  change([=, this](search::catalog&) { do_work(is_long, part, work, go_on); }, [part] { return part; });
+}
+
+void indexer_context::want_merge(const search::part_set& among, bool is_long) {
+  for (auto& name : index_->parts_with_work(among)) {
+    if (!merging_.insert(name).second) continue;
+    if (is_long)
+      worker_.in_turn([this, name] { merge(name, true); });
+    else
+      to_merge_.push_back(std::move(name));
+  }
   want_step();
   if (!index_->can_settle() || std::exchange(is_settling_, true)) return;
   later([this] {

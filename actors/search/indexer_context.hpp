@@ -5,7 +5,10 @@
 #include "actors/search/index_backlog.hpp"
 #include "actors/search/index_gate.hpp"
 #include "actors/search/indexer_actor.hpp"
+#include "actors/search/long_changes.hpp"
 #include "actors/search/pending_searches.hpp"
+
+#include <set>
 
 namespace troupe {
 
@@ -18,12 +21,11 @@ public:
   indexer_pointer self() const { return self_; }
   const indexer_options& options() const { return *options_; }
   index_gate& gate() { return gate_; }
-  /// Starts a worker or the saver, which ends with the indexer, and the indexer with it.
+  long_changes& worker() { return worker_; }
+  /// Starts a search worker or the saver.
   template <class Behavior>
   auto spawn(Behavior behavior) const {
-    const indexer_actor own{self_};
-    return options_->own_threads ? self_->spawn<caf::detached + caf::linked>(behavior, options_, own)
-                                 : self_->spawn<caf::linked>(behavior, options_, own);
+    return spawn_for_indexer(self_, *options_, behavior, options_, indexer_actor{self_});
   }
 
   /// As of the last tick or batch of searches.
@@ -31,6 +33,7 @@ public:
   std::int64_t time() const { return options_->now_ms ? options_->now_ms() : now_ms_; }
   void note_time(std::int64_t ms) { now_ms_ = std::max(now_ms_, ms); }
 
+  /// The engines of the parts that are lent to worker() must not be read.
   const search::catalog& index() const { return *index_; }
   /// For a reader that the gate has let in.
   std::shared_ptr<const search::catalog> shared_index() const { return index_; }
@@ -39,13 +42,18 @@ public:
   /// The only way to change the index: the action is called when nobody reads these parts, which may be at
   /// once.
   void change(change_action action, index_gate::changed_parts parts = search::part_set::all);
+  /// Call it from a change of these parts. Calls `work` and then `then`, as long_changes::run() does if
+  /// the work is long, and otherwise at once.
+  void do_work(bool is_long, const search::part_set& parts, const change_action& work,
+               const std::function<void()>& then);
   /// Calls the function after the messages that have arrived, for work in steps.
   void later(std::function<void()> step);
   /// For merge_index.
   void take_steps();
-  /// Does the background work of the index, in steps, and lets complete engines take over.
-  void want_merge();
-  /// With the caches of the workers.
+  /// Does the background work of these parts, in steps, and lets complete engines take over. The first step
+  /// mostly finds nothing to do, so the indexer takes it by itself, unless the work `is_long`.
+  void want_merge(const search::part_set& among = search::part_set::all(), bool is_long = false);
+  /// With the caches of the workers. Precondition: worker() is idle.
   search::engine::sizes size() const;
 
   /// Of all keys. All zero while the index is being built, since nothing is complete until then.
@@ -58,14 +66,17 @@ public:
 
 private:
   void want_step();
+  void merge(const std::string& name, bool is_long);
 
   indexer_pointer self_;
   std::shared_ptr<const indexer_options> options_;
   index_gate gate_;
+  long_changes worker_{self_, *options_, gate_};
   std::int64_t now_ms_ = 0;
   std::shared_ptr<search::catalog> index_;
   std::deque<std::function<void()>> later_;
-  std::deque<std::string> to_merge_; ///< These parts take turns, and one of them takes turns with `later_`.
+  std::set<std::string> merging_;    ///< These parts have a step of their background work on its way.
+  std::deque<std::string> to_merge_; ///< Their first steps take turns with `later_`.
   bool is_step_sent_ = false;
   bool is_settling_ = false;
 };

@@ -106,7 +106,7 @@ void search_dispatcher::accept(search_batch& batch) {
       fail(s, std::move(*problem));
     else if (!s.request.cursor.empty())
       queue(std::make_shared<running_search>(running_search{std::move(s)}));
-    else if (pending_.full())
+    else if (pending_.full() || context_.worker().readers() >= index_gate::waiting_max)
       refuse_overload(s, "too many searches are waiting for the index", 200);
     else
       pending_.add(deliberately(bug::search_before_indexed) ? index_t{} : batch.index, std::move(s));
@@ -159,6 +159,9 @@ void search_dispatcher::run(routed_search s) {
   if (s.listing) return queue(std::make_shared<running_search>(running_search{std::move(s)}));
   if (lacks_memory(s)) return;
   if (s.is_probe) return answer_probe(s);
+  // Choosing the model reads the engines.
+  if (!context_.worker().is_idle() && context_.index().has_lent(freshness_.parts_of(s)))
+    return context_.worker().when_idle([this, later = std::move(s)]() mutable { run(std::move(later)); });
   auto reached = freshness_.progress_for(s);
   if (waits_for_rebuild(s)) return pending_.add(reached.applied, std::move(s));
   const auto running = std::make_shared<running_search>(running_search{std::move(s)});

@@ -1,6 +1,7 @@
 #include "actors/search/search_freshness.hpp"
 
 #include "command/several_searches.hpp"
+#include "search/engine/catalog_listing.hpp"
 #include "search/engine/catalog_selection.hpp"
 
 namespace troupe {
@@ -29,18 +30,27 @@ index_progress search_freshness::progress_for(const routed_search& s) const {
   return context_.backlog.progress_of(keys_of(s));
 }
 
+search::part_set search_freshness::parts_of(const routed_search& s) const {
+  const auto* rights = access_.rights_of(s.caller);
+  if (rights == nullptr) return {}; // It will be refused.
+  const auto& index = context_.index();
+  if (s.listing) {
+    // The indexer answers it by itself, so only the index worker can be in its way.
+    auto listed = parts_listed_by(index, *s.listing);
+    return index.has_lent(listed) ? listed : search::part_set{};
+  }
+  auto parts = parts_read_by(index, s.request, rights->read);
+  for (const auto& other : s.request.further)
+    parts.add(parts_read_by(index, other, rights->read));
+  return parts;
+}
+
 std::optional<search::part_set> search_freshness::parts_if_whole(const routed_search& s,
                                                                  index_backlog::meeting& kept) const {
-  const auto* rights = access_.rights_of(s.caller);
-  if (rights == nullptr) return search::part_set{}; // It will be refused.
   // A later page shows the hits that were found with the first.
   if (s.request.cursor.empty() && !context_.backlog.empty() && !context_.backlog.is_whole(keys_of(s), kept))
     return std::nullopt;
-  if (s.listing) return search::part_set{}; // The indexer answers it by itself.
-  auto parts = parts_read_by(context_.index(), s.request, rights->read);
-  for (const auto& other : s.request.further)
-    parts.add(parts_read_by(context_.index(), other, rights->read));
-  return parts;
+  return parts_of(s);
 }
 
 } // namespace troupe

@@ -15,6 +15,8 @@ public:
 
   /// Returns how far the index is for the keys that the search reads.
   index_progress progress_for(const routed_search& s) const;
+  /// Returns the parts of the index that the search reads.
+  search::part_set parts_of(const routed_search& s) const;
   /// As index_gate::search::parts. The caller keeps the meeting, as index_backlog::is_whole() says.
   std::optional<search::part_set> parts_if_whole(const routed_search& s, index_backlog::meeting& kept) const;
 

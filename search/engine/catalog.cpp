@@ -25,6 +25,16 @@ bool has_erased_foreign(const catalog_part& in) {
   return !in.foreign.empty() && !in.index->has_any(key_ranges{{in.foreign.back()}});
 }
 
+void note_work(catalog_part& in) {
+  in.has_work = in.index.has_value();
+}
+
+result<engine> make_engine(engine_settings settings, shared_analyzers& analyzers) {
+  if (!settings.text) return engine::make(std::move(settings));
+  auto words = analyzers.of(settings.text->words);
+  return words ? engine::make(std::move(settings), *std::move(words)) : words.error();
+}
+
 } // namespace
 
 const std::string& catalog_part::name() const {
@@ -32,25 +42,14 @@ const std::string& catalog_part::name() const {
   return of ? of->settings.prefix : outside;
 }
 
-result<engine> catalog::make_engine(engine_settings settings, analyzers& words) {
-  if (!settings.text) return engine::make(std::move(settings));
-  auto found = words.find(settings.text->words.language);
-  if (found == words.end()) {
-    auto made = analyzer::make(settings.text->words);
-    if (!made) return made.error();
-    found = words.emplace(settings.text->words.language, std::make_shared<analyzer>(*std::move(made))).first;
-  }
-  return engine::make(std::move(settings), found->second);
-}
-
 result<catalog> catalog::make(engine_settings settings) {
-  analyzers words;
+  shared_analyzers words;
   auto rest = make_engine(settings, words);
   if (!rest) return rest.error();
   return catalog{std::move(settings), *std::move(rest), std::move(words)};
 }
 
-catalog::catalog(engine_settings settings, engine rest, analyzers words)
+catalog::catalog(engine_settings settings, engine rest, shared_analyzers words)
     : settings_(std::move(settings)), analyzers_(std::move(words)), rest_{nullptr, std::move(rest)} {}
 
 const catalog_part& catalog::owner_of(std::string_view key) const {
@@ -82,10 +81,6 @@ engine* catalog::engine_to_change(const std::optional<std::string>& prefix) {
   return &*in->index;
 }
 
-void catalog::note_work(catalog_part& in) {
-  if (in.index && !std::exchange(in.has_work, true)) with_work_.push_back(in.name());
-}
-
 void catalog::note_left_out(std::string_view key, bool is_left_out) {
   auto& keys = const_cast<catalog_part&>(part_around(key)).left_out;
   if (is_left_out)
@@ -110,8 +105,7 @@ engine* catalog::filled_to_change(std::string_view key) {
 std::vector<const catalog_part*> catalog::parts_with(const key_ranges& keys) const {
   const auto is_within_a_part = [this](const key_ranges::range& range) {
     const auto& around = part_around(range.start);
-    const auto end = prefix_end(around.name());
-    return around.of && (end.empty() || (!range.end.empty() && range.end <= end));
+    return around.of && range.has_prefix(around.name());
   };
   std::vector<const catalog_part*> found;
   if (!std::ranges::all_of(keys.ranges(), is_within_a_part)) found.push_back(&rest_);
@@ -142,12 +136,18 @@ part_set catalog::parts_changed_by(const std::string& prefix) const {
   return changed;
 }
 
+std::vector<const catalog_part*> catalog::parts_that_know(const key_ranges& keys) const {
+  auto found = parts_with(keys);
+  if (rebuild_ && keys.overlaps(rebuild_->at.prefix, prefix_end(rebuild_->at.prefix)))
+    found.push_back(rebuild_->built ? &*rebuild_->built : &rest_);
+  return found;
+}
+
 std::vector<std::string> catalog::first_keys(const key_ranges::range& keys, std::size_t most) const {
   const auto wanted = key_ranges::union_of({keys});
-  auto sources = parts_with(wanted);
-  if (rebuild_) sources.push_back(rebuild_->built ? &*rebuild_->built : &rest_);
   std::vector<std::string> found;
-  for (const auto* one : sources) {
+  for (const auto* one : parts_that_know(wanted)) {
+    TROUPE_ASSERT(!one->is_lent, "another thread is changing these keys");
     if (one->index) {
       const auto& docs = one->index->indexes().docs;
       for (const auto d : docs.first_with_keys(wanted, most))
@@ -387,26 +387,58 @@ result<void> catalog::use_model(const embedding_model& of_cluster, std::optional
 }
 
 void catalog::merge_part(const std::string& name) {
-  const auto merge = [this](catalog_part& one) {
-    if (!std::exchange(one.has_work, false)) return;
+  each_of(*this, part_set{name}, [](catalog_part& one) {
+    if (!one.has_work) return;
     const bool has_foreign =
         !one.foreign.empty() && one.index->erase_some(one.foreign.back(), erased_at_once);
-    if (one.index->merge_some() || has_foreign) note_work(one);
-  };
-  if (name.empty()) merge(rest_);
-  if (const auto found = parts_.find(name); found != parts_.end()) merge(found->second);
-  if (rebuild_ && rebuild_->built && rebuild_->at.prefix == name) merge(*rebuild_->built);
+    one.has_work = one.index->merge_some() || has_foreign;
+  });
+}
+
+std::vector<std::string> catalog::parts_with_work(const part_set& among) const {
+  std::vector<std::string> names;
+  each_of(*this, among, [&](const catalog_part& one) {
+    if (!one.is_lent && one.has_work) names.push_back(one.name());
+  });
+  return names;
+}
+
+void catalog::set_lent(const part_set& parts, bool is_lent) {
+  each_of(*this, parts, [&](catalog_part& one) {
+    one.is_lent = is_lent;
+    if (!one.index) return;
+    // An analyzer with these settings has been made before, so this one can be too.
+    if (const auto& text = one.index->indexes().settings.text)
+      one.index->use_analyzer((is_lent ? lent_analyzers_ : analyzers_).of(text->words).value());
+  });
+}
+
+void catalog::lend(const part_set& parts) {
+  ++loans_;
+  set_lent(parts, true);
+}
+
+void catalog::take_back(const part_set& parts) {
+  --loans_;
+  set_lent(parts, false);
+}
+
+bool catalog::has_lent(const part_set& among) const {
+  if (loans_ == 0 || among.is_all()) return loans_ != 0;
+  bool found = false;
+  each_of(*this, among, [&](const catalog_part& one) { found = found || one.is_lent; });
+  return found;
 }
 
 bool catalog::can_settle() const {
   const auto has_part = [](const auto& one) { return has_erased_foreign(one.second); };
-  return !settled_ &&
+  return !settled_ && loans_ == 0 &&
          (is_rebuild_complete() || has_erased_foreign(rest_) || std::ranges::any_of(parts_, has_part));
 }
 
 void catalog::settle() {
   if (is_rebuild_complete()) finish_rebuild();
-  each_part(*this, [this](catalog_part& one) {
+  each_part(*this, [](catalog_part& one) {
     while (has_erased_foreign(one))
       one.foreign.pop_back();
     if (!one.foreign.empty()) note_work(one);
@@ -415,14 +447,15 @@ void catalog::settle() {
 }
 
 bool catalog::merge_some() {
-  for (const auto& name : take_parts_with_work())
+  for (const auto& name : parts_with_work(part_set::all()))
     merge_part(name);
-  if (!can_settle()) return !with_work_.empty();
+  if (!can_settle()) return !parts_with_work(part_set::all()).empty();
   settle();
   return true;
 }
 
 engine::sizes catalog::size() const {
+  TROUPE_ASSERT(loans_ == 0, "another thread is changing an engine");
   engine::sizes sum;
   each_engine([&](const engine& one) {
     const auto s = one.size();
@@ -438,8 +471,7 @@ engine::sizes catalog::size() const {
     sum.vectors_waiting += s.vectors_waiting;
     sum.waiting_bytes += s.waiting_bytes;
   });
-  for (const auto& one : analyzers_)
-    sum.text_bytes += one.second->memory_bytes();
+  sum.text_bytes += analyzers_.memory_bytes() + lent_analyzers_.memory_bytes();
   return sum;
 }
 

@@ -13,6 +13,7 @@
 #include "search/engine/engine.hpp"
 #include "search/engine/loaded_values.hpp"
 #include "search/engine/part_set.hpp"
+#include "search/engine/shared_analyzers.hpp"
 
 #include <map>
 #include <set>
@@ -35,13 +36,14 @@ struct catalog_part {
   std::vector<std::string> foreign = {};
   std::set<std::string, std::less<>> left_out = {}; ///< the keys of too large values, and of the synonyms
   bool has_work = false;                            ///< It is to be merged.
+  bool is_lent = false;                             ///< See catalog::lend().
 
   /// As in a part_set.
   const std::string& name() const;
 };
 
-/// Threads may call const member functions at the same time. Beside them, one thread may change the parts
-/// that none of them reads, with the functions that say so.
+/// Threads may call const member functions at the same time. Beside them, the owner's thread may change the
+/// parts that none of them reads, with the functions that say so. It may lend such parts to one other thread.
 class catalog {
 public:
   using part_map = std::map<std::string, catalog_part, std::less<>>;
@@ -66,14 +68,15 @@ public:
   void drop_vectors(const std::string& prefix);
   /// Lets a complete engine take over, and begins the next rebuild. Call it when can_settle().
   void settle();
-  /// Does a step of the background work of each part, and settles. Returns whether there is more to do.
+  /// Calls merge_part() for all parts, and settles. Returns whether there is more to do. It is for programs
+  /// that do not search meanwhile.
   bool merge_some();
   /// Calls use(engine&) for all engines, also for one that is being filled.
   template <class Use>
   void change_each_engine(Use use) {
     each_part(*this, [&](catalog_part& one) {
       use(*one.index);
-      note_work(one);
+      one.has_work = true;
     });
   }
   /// Returns the engine of the part with this prefix, or without one that of rest(). Null: there is none.
@@ -93,10 +96,12 @@ public:
 
   // These change only the part that they name, or none.
 
-  /// Returns the names of the parts that have got background work since the last call.
-  std::vector<std::string> take_parts_with_work() { return std::exchange(with_work_, {}); }
-  /// Does a bounded step of that work. The part is among those with work again if there is more.
+  /// Does a bounded step of the background work of a part.
   void merge_part(const std::string& name);
+  /// Lets another thread change these parts, while this one changes others. Until take_back(), nobody else
+  /// may read them: has_lent() says when a function that reads engines must not be called.
+  void lend(const part_set& parts);
+  void take_back(const part_set& parts);
   /// The values from `asked` up to `next` (none: to the end) were put. Without effect if they are no longer
   /// what next_scan() asks for.
   void scanned(const scan_position& asked, std::optional<std::string> next);
@@ -115,6 +120,7 @@ public:
   bool may_keep_vectors() const { return settings_.vectors || graph_; }
   /// Whether the engines are those of the table. Until then call next_scan(), merge_part() and settle().
   bool settled() const { return settled_; }
+  /// False while parts are lent.
   bool can_settle() const;
   /// None: no values are needed now.
   std::optional<scan_position> next_scan() const;
@@ -142,10 +148,16 @@ public:
   /// Returns the parts that a change of a key of the collection with this prefix may change. The empty prefix
   /// stands for the keys outside of collections, and for that of the synonyms.
   part_set parts_changed_by(const std::string& prefix) const;
+  /// Whether some of these parts are lent.
+  bool has_lent(const part_set& among) const;
+  /// Returns the names of those of these parts that merge_part() is to be called for. Leaves out lent ones.
+  std::vector<std::string> parts_with_work(const part_set& among) const;
   /// Returns the revision at which the key is indexed. Returns nothing if it is not, or if an engine that is
   /// being filled does not have that revision yet.
   std::optional<revision_t> revision_of(std::string_view key) const;
-  /// Returns the first keys of a range that the catalog knows, ascending.
+  /// As parts_with(), and also the part that is being filled with some of these keys.
+  std::vector<const catalog_part*> parts_that_know(const key_ranges& keys) const;
+  /// Returns the first keys of a range that parts_that_know() have, ascending.
   std::vector<std::string> first_keys(const key_ranges::range& keys, std::size_t most) const;
 
   /// Calls use(const engine&) for all engines, also for one that is being filled.
@@ -158,26 +170,34 @@ public:
   std::string digest() const;
 
 private:
-  /// By language. Their caches are larger than most collections, so the engines share them.
-  using analyzers = std::map<std::string, std::shared_ptr<analyzer>, std::less<>>;
+  catalog(engine_settings settings, engine rest, shared_analyzers words);
 
-  catalog(engine_settings settings, engine rest, analyzers words);
-
+  /// Calls use(catalog_part&) for these parts, also for one that is being filled.
+  template <class Self, class Use>
+  static void each_of(Self& self, const part_set& parts, Use use) {
+    if (parts.contains("")) use(self.rest_);
+    if (parts.is_all())
+      for (auto& entry : self.parts_)
+        use(entry.second);
+    else
+      for (const auto& name : parts.names())
+        if (const auto found = self.parts_.find(name); found != self.parts_.end()) use(found->second);
+    if (self.rebuild_ && self.rebuild_->built && parts.contains(self.rebuild_->at.prefix))
+      use(*self.rebuild_->built);
+  }
   /// Calls use(catalog_part&) for the parts that have an engine.
   template <class Self, class Use>
   static void each_part(Self& self, Use use) {
-    use(self.rest_);
-    for (auto& entry : self.parts_)
-      if (entry.second.index) use(entry.second);
-    if (self.rebuild_ && self.rebuild_->built) use(*self.rebuild_->built);
+    each_of(self, part_set::all(), [&](auto& one) {
+      if (one.index) use(one);
+    });
   }
+  void set_lent(const part_set& parts, bool is_lent);
   std::optional<engine>& owner_to_change(std::string_view key);
-  void note_work(catalog_part& in);
   void note_left_out(std::string_view key, bool is_left_out);
   /// Null: there is none, or the key is not for it.
   const catalog_part* filled_with(std::string_view key) const;
   engine* filled_to_change(std::string_view key);
-  static result<engine> make_engine(engine_settings settings, analyzers& words);
   catalog_part make_part(const collection_table::row& of);
   std::vector<collection_table::row> collections_at(const std::string& prefix) const;
   void check_rebuild();
@@ -190,13 +210,14 @@ private:
   embedding_model model_; ///< of the cluster
   std::uint64_t model_changes_ = 0;
   std::optional<vector_settings> graph_;
-  analyzers analyzers_;
+  shared_analyzers analyzers_;
+  shared_analyzers lent_analyzers_; ///< of the thread that borrows parts
   collection_table table_;
   catalog_part rest_;
   part_map parts_;
   std::optional<rebuild> rebuild_;
   bool settled_ = true;
-  std::vector<std::string> with_work_;
+  std::size_t loans_ = 0; ///< the calls of lend() that take_back() has not followed yet
 };
 
 } // namespace troupe::search

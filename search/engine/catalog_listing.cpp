@@ -69,6 +69,12 @@ collection_status status_of(const catalog& from, const collection& wanted, const
 
 } // namespace
 
+part_set parts_listed_by(const catalog& from, const collections_request& asked) {
+  if (asked.name.empty()) return part_set::all();
+  const auto* named = from.table().named(asked.name);
+  return named != nullptr ? from.parts_changed_by(named->settings.prefix) : part_set{};
+}
+
 collection_listing list_collections(const catalog& from, const collections_request& asked,
                                     const key_ranges& readable, bool sees_all) {
   collection_listing out;

@@ -9,4 +9,7 @@ namespace troupe::search {
 collection_listing list_collections(const catalog& from, const collections_request& asked,
                                     const key_ranges& readable, bool sees_all);
 
+/// Returns the parts that list_collections() reads.
+part_set parts_listed_by(const catalog& from, const collections_request& asked);
+
 } // namespace troupe::search

@@ -1,5 +1,6 @@
 #include "search/engine/catalog_selection.hpp"
 
+#include "base/assert.hpp"
 #include "command/check_search.hpp"
 
 #include <algorithm>
@@ -53,11 +54,15 @@ part_set parts_read_by(const catalog& from, const search_request& request, const
   // The hits of a later page may be in any part.
   if (from.parts().empty() || !request.cursor.empty()) return part_set::all();
   const auto keys = keys_of(from, request, &readable).value_or(key_ranges{});
-  // A search that can find nothing is still checked, by an engine that has its model.
-  if (keys.all() || select_parts(from, keys).empty()) return part_set::all();
+  if (keys.all()) return part_set::all();
   part_set read;
   for (const auto* one : from.parts_with(keys))
     read.add(one->name());
+  // A search that can find nothing is still checked, by an engine that has its model.
+  if (!from.has_lent(read) && select_parts(from, keys).empty()) {
+    if (from.table().has_models() && request.mode != search_mode::text) return part_set::all();
+    read.add(from.rest().name());
+  }
   if (request.like) read.add(from.owner_of(*request.like).name());
   if (request.keys)
     for (const auto& key : *request.keys)
@@ -68,6 +73,7 @@ part_set parts_read_by(const catalog& from, const search_request& request, const
 std::vector<selected_part> select_parts(const catalog& from, const key_ranges& keys) {
   std::vector<selected_part> found;
   for (const auto* in : from.parts_with(keys)) {
+    TROUPE_ASSERT(!in->is_lent, "another thread is changing this part");
     if (!in->index) continue;
     auto own = without_hidden(from, *in, in->of ? keys.with_prefix(in->name()) : keys);
     if (in->index->has_any(own)) found.push_back({in, std::move(own)});

@@ -26,6 +26,7 @@ std::optional<key_ranges> keys_of(const catalog& from, const search_request& req
 /// and that of the synonyms if they apply.
 key_ranges keys_read_by(const catalog& from, const search_request& request, const key_ranges& readable);
 /// Returns the parts that the functions of catalog_search.hpp read for a search, if nothing changes before.
+/// If some of them are lent, there may be more when those are back.
 part_set parts_read_by(const catalog& from, const search_request& request, const key_ranges& readable);
 
 /// Leaves out the keys that another part has taken over.

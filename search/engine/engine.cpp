@@ -149,6 +149,11 @@ void engine::configure(std::shared_ptr<const collection> of) {
   i.of = std::move(of);
 }
 
+void engine::use_analyzer(const std::shared_ptr<analyzer>& words) {
+  impl_->text->use_analyzer(words);
+  if (impl_->renewal) impl_->renewal->index.use_analyzer(words);
+}
+
 std::span<const synonym_problem> engine::synonym_problems() const {
   if (!impl_->synonym_rules) return {};
   return impl_->synonym_rules->problems();

@@ -85,6 +85,8 @@ public:
   /// Takes what only concerns searches from a collection: synonyms, tie-break, parts of words, boosts, rules
   /// and collation.
   void configure(std::shared_ptr<const collection> of);
+  /// As text_index::use_analyzer(). Precondition: there is a text index.
+  void use_analyzer(const std::shared_ptr<analyzer>& words);
   /// Lines of the synonyms that are not used.
   std::span<const synonym_problem> synonym_problems() const;
   /// The mod_revision of the indexed value, or of the synonyms; nothing when the key is not indexed.

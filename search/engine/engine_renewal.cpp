@@ -42,8 +42,10 @@ bool engine::impl::renew_some() {
   if (renewal && docs.content_bytes() * renewed_share / 2 >= docs.content_peak()) renewal.reset();
   if (!renewal && docs.content_bytes() * renewed_share >= docs.content_peak()) return false;
   if (text) {
-    if (!renewal) renewal = std::make_unique<renewed_text>(renewed_text{text->empty_like()});
-    if (!fill_renewal()) return true;
+    // Filling is left to the next step, so that a step after a small change never indexes a large value.
+    const bool begins = !renewal;
+    if (begins) renewal = std::make_unique<renewed_text>(renewed_text{text->empty_like()});
+    if (begins || !fill_renewal()) return true;
     forget_caches();
     text = std::move(renewal->index);
     renewal.reset();

@@ -30,6 +30,9 @@ public:
       add(prefix);
   }
   bool empty() const { return !is_all_ && prefixes_.empty(); }
+  bool is_all() const { return is_all_; }
+  /// Ascending. Precondition: not is_all().
+  const std::vector<std::string>& names() const { return prefixes_; }
   bool contains(const std::string& prefix) const {
     return is_all_ || std::ranges::binary_search(prefixes_, prefix);
   }

@@ -126,6 +126,8 @@ public:
 
   /// The analyzer of the documents. Queries need one with the same settings.
   analyzer& words();
+  /// Replaces it by another one with the same settings, so that another thread can change this index.
+  void use_analyzer(std::shared_ptr<analyzer> words);
 
 private:
   struct impl;

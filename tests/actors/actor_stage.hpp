@@ -17,6 +17,7 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -59,6 +60,15 @@ public:
     auto& jobs = scheduler().jobs;
     if (!jobs.empty()) std::rotate(jobs.begin(), std::prev(jobs.end()), jobs.end());
     return step();
+  }
+  /// Runs all actors but those with these names, as if these were busy.
+  void run_without(const std::set<std::string_view>& names) {
+    auto& jobs = scheduler().jobs;
+    const auto is_other = [&](caf::resumable* job) {
+      return !names.contains(dynamic_cast<caf::local_actor&>(*job).name());
+    };
+    while (std::stable_partition(jobs.begin(), jobs.end(), is_other) != jobs.begin())
+      step();
   }
   void advance(std::chrono::milliseconds time) {
     scheduler().advance_time(time);

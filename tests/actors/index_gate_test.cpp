@@ -32,6 +32,14 @@ protected:
   void change(const part_set& parts = part_set::all()) {
     gate.change([this] { note("change"); }, [parts] { return parts; });
   }
+  /// A change that goes on on another thread until end().
+  void write(const std::string& name, const part_set& parts) {
+    const auto begin = [this, name, parts] {
+      readers[name] = gate.add_writer(parts);
+      note(name);
+    };
+    gate.change(begin, [parts] { return parts; });
+  }
   void next_turn(const std::string& name) {
     gate.next_turn(readers.at(name), [this, name](bool goes_on) { note(name + (goes_on ? "+" : "-")); });
   }
@@ -107,6 +115,32 @@ TEST_F(index_gate_test, the_searches_that_have_come_during_a_change_all_begin_be
   EXPECT_EQ(happened(), "a");
   end("a");
   EXPECT_EQ(happened(), "b change");
+}
+
+TEST_F(index_gate_test, a_writer_keeps_searches_changes_and_the_saver_out_of_its_own_collection_only) {
+  save("saver");
+  write("writer", part_set{"books/"});
+  next_turn("saver");
+  search("all");
+  change(part_set{"books/"});
+  change(part_set{"shop/"});
+  search("elsewhere", part_set{"shop/"});
+  end("elsewhere");
+  EXPECT_EQ(happened(), "writer change elsewhere");
+  end("writer");
+  end("all");
+  EXPECT_EQ(happened(), "all change saver+");
+}
+
+TEST_F(index_gate_test, searches_pass_a_change_that_waits_for_a_writer_but_the_next_writer_does_not) {
+  write("first", part_set{"books/"});
+  change();
+  search("passing", part_set{"shop/"});
+  end("first");
+  write("second", part_set{"books/"});
+  EXPECT_EQ(happened(), "first passing");
+  end("passing");
+  EXPECT_EQ(happened(), "change second");
 }
 
 TEST_F(index_gate_test, a_search_passes_a_change_with_a_bounded_number_of_turns) {
@@ -198,6 +232,7 @@ public:
   void add_search() {
     ++open_;
     const auto begin = [this, turns = below(3) == 0 ? below(8) : 0](index_gate::reader reader, bool) {
+      EXPECT_FALSE(writer_);
       searches_.insert(reader);
       EXPECT_LE(searches_.size(), threads * (1 + index_gate::slow_per_thread));
       running_.push_back({reader, turns});
@@ -205,12 +240,14 @@ public:
     };
     gate_.add_search({begin, [] { return true; }});
   }
-  void add_change(bool saves) {
+  void add_change() {
     ++open_;
-    gate_.change([this, saves] {
+    gate_.change([this, kind = below(5)] {
       EXPECT_TRUE(searches_.empty() && running_.empty());
-      if (saves)
+      if (kind == 0)
         running_.push_back({gate_.add_saver([] { return true; }), below(20)});
+      else if (kind == 1)
+        running_.push_back({writer_.emplace(gate_.add_writer(index_gate::part_set::all())), 0});
       else
         --open_;
     });
@@ -223,11 +260,13 @@ public:
     running_.pop_back();
     if (one.turns > 0 && !one.is_refused) {
       gate_.next_turn(one.reader, [this, one](bool goes_on) {
+        EXPECT_FALSE(writer_);
         running_.push_back({one.reader, one.turns - 1, !goes_on});
       });
       return true;
     }
     searches_.erase(one.reader);
+    if (writer_ == one.reader) writer_.reset();
     if (!one.is_refused) --open_;
     one.is_refused ? gate_.repeat(one.reader) : gate_.end(one.reader);
     return true;
@@ -245,6 +284,7 @@ private:
   std::mt19937_64 random_{test_seed()};
   index_gate gate_{threads};
   std::set<index_gate::reader> searches_;
+  std::optional<index_gate::reader> writer_;
   std::vector<turn> running_;
   std::size_t open_ = 0;
 };
@@ -255,7 +295,7 @@ TEST(index_gate, nobody_reads_during_a_change_and_everything_ends) {
     const auto load = 2 + all.below(8);
     for (int i = 0; i < 200; ++i) {
       if (all.below(load) == 0) all.add_search();
-      if (all.below(30) == 0) all.add_change(all.below(5) == 0);
+      if (all.below(30) == 0) all.add_change();
       all.end_a_turn();
     }
     while (all.end_a_turn()) {

@@ -10,17 +10,17 @@ namespace {
 
 constexpr std::size_t imported = 2'000;
 
-/// Each step of its indexer takes one change.
 class indexer_backlog : public testing::Test {
 protected:
-  void start(backlog_limits limits) {
+  /// By default each step of the indexer takes one change.
+  void start(backlog_limits limits, std::size_t step_bytes = 1) {
     apply({{}, {}, raise_feature_level{feature_level_newest}});
     for (const std::string name : {"big", "small"})
       apply({{}, {}, collection_change{name, {{.prefix = name + "/"}}}});
     apply(putting_text("big/gone", "word"));
     apply(putting_text("small/1", "word"));
     indexer_options o;
-    o.step_bytes = 1;
+    o.step_bytes = step_bytes;
     o.scan_bytes = 4'000;
     o.backlog = limits;
     indexer = s.spawn(indexer_behavior, o, storage, embed_worker_actor{}, raft.pointer());
@@ -120,6 +120,100 @@ TEST_F(indexer_backlog, after_an_overflow_the_index_catches_up_and_is_not_discar
   s.run();
   for (const auto& report : raft.all<search_report>())
     EXPECT_TRUE(report.status.ready);
+}
+
+/// Its index worker is busy with a large value of the collection "big" until the test runs all actors.
+class busy_index_worker : public indexer_backlog {
+protected:
+  busy_index_worker() {
+    start({}, 1'000);
+    apply(putting_text("big/large", "word" + std::string(2'000, ' ')));
+    s.run_without({worker});
+  }
+  routed_search search_of(std::string collection) const {
+    routed_search one{sink.as<answer_sink_actor>(), 1, words("word"), {1'000, 60'000}};
+    one.request.collection = std::move(collection);
+    return one;
+  }
+  /// Returns whether it is answered while the worker is busy.
+  bool ask(routed_search one) {
+    sink.clear();
+    raft.tell(indexer, search_batch{index_t{last}, {std::move(one)}});
+    s.run_without({worker});
+    return !sink.log().empty();
+  }
+  template <class Body = search_result>
+  Body last_answer() const {
+    return std::get<Body>(sink.last<answer_batch>().answers.at(0).body);
+  }
+
+  static constexpr std::string_view worker = "side_worker";
+};
+
+TEST_F(busy_index_worker, holds_up_neither_the_changes_nor_the_searches_of_another_collection) {
+  EXPECT_FALSE(ask(search_of("big")));
+  EXPECT_FALSE(ask(search_of(""))) << "it reads all collections";
+  apply(putting_text("small/2", "word"));
+  ASSERT_TRUE(ask(search_of("small")));
+  EXPECT_EQ(last_answer().total, 2U);
+  auto readiness = search_of("");
+  readiness.is_probe = true;
+  EXPECT_TRUE(ask(readiness));
+  sink.clear();
+  s.run();
+  std::multiset<std::uint64_t> totals;
+  for (const auto& batch : sink.take<answer_batch>())
+    totals.insert(std::get<search_result>(batch.answers.at(0).body).total);
+  EXPECT_EQ(totals, (std::multiset<std::uint64_t>{2, 4}));
+}
+
+TEST_F(busy_index_worker, does_not_hold_up_the_search_of_an_empty_collection) {
+  apply(deleting_key("small/1"));
+  ASSERT_TRUE(ask(search_of("small")));
+  EXPECT_EQ(last_answer().total, 0U);
+}
+
+TEST_F(busy_index_worker, holds_up_only_the_listings_that_count_its_collection) {
+  auto listing = search_of("");
+  listing.listing = collections_request{"small"};
+  EXPECT_TRUE(ask(listing));
+  listing.listing = collections_request{};
+  EXPECT_FALSE(ask(listing));
+  s.run();
+  EXPECT_EQ(last_answer<collection_listing>().collections.at(0).documents, 2U);
+}
+
+TEST_F(busy_index_worker, delays_the_report_of_the_sizes_until_its_step_is_counted) {
+  raft.clear();
+  raft.tell(indexer, at_ms(3'000));
+  s.run_without({worker});
+  EXPECT_TRUE(raft.all<search_report>().empty());
+  s.run();
+  EXPECT_EQ(raft.last<search_report>().status.documents, 3U);
+}
+
+TEST_F(busy_index_worker, a_search_whose_permissions_grow_at_the_gate_waits_for_its_further_keys_too) {
+  const token_hash token{{1, 2, 3, 4}};
+  storage::access_table access;
+  std::uint64_t changes = 0;
+  const auto change = [&](const access_change& what) {
+    ASSERT_EQ(access.apply(what, index_t{++changes}), outcome::applied);
+  };
+  change({access_role{"reader", {"small/"}, {}}});
+  change({put_user{"user", std::vector<std::string>{"reader"}}});
+  change({add_token{token, "user", "t", 0, 100}});
+  change({reset_administrator{{token_hash{{5, 6, 7, 8}}, "admin", "t", 0, 100}}});
+  import_records();
+  auto one = search_of("");
+  one.caller = token.id();
+  // The first two take both threads.
+  raft.tell(indexer, search_batch{index_t{last}, {one, one, one}, access});
+  s.run_without({worker, "search_worker"});
+  change({access_role{"reader", {"big/", "small/"}, {}}});
+  raft.tell(indexer, search_batch{{}, {}, access});
+  s.run_without({worker});
+  s.run();
+  EXPECT_EQ(last_answer().total, imported + 2);
 }
 
 } // namespace

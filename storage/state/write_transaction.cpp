@@ -39,7 +39,8 @@ bool replaces_vectors(const state_parts& state, const put_embedding_operation& o
 /// Whether a new value of the key inherits the vectors of the former one, if that has any. With
 /// `may_get_vectors`, an earlier operation of the transaction may still store them.
 bool inherits_vectors(const state_parts& state, std::string_view key, const blob& value, media_type type,
-                      bool asked, bool may_get_vectors, std::size_t& bytes_left) {
+                      bool asked, bool may_get_vectors, std::size_t& bytes_left,
+                      bool has_same_strings = false) {
   const auto& table = *state.embedding;
   if (!table.keeps_vectors() || state.level < levels::kept_vectors) return false;
   if (!table.model_of(key).nodes_make_vectors()) return asked;
@@ -53,6 +54,7 @@ bool inherits_vectors(const state_parts& state, std::string_view key, const blob
   const auto* committed = state.keys->find_committed(key);
   if (!may_get_vectors && !(committed && table.find(key, committed->mod_revision))) return false;
   if (type != media_type::json) return before->value == value;
+  if (has_same_strings) return true;
   std::span<const std::string> fields;
   if (const auto* in = table.collections().of_key(key)) fields = in->settings.embedded_fields;
   return same_embedded_text(before->value.loaded().view(), value.view(), fields);
@@ -142,9 +144,9 @@ void write_transaction::record(side_effect::kind what, std::string_view key, rev
 }
 
 bool write_transaction::put(std::string_view key, blob value, media_type type, const key_end& expiry,
-                            bool keep_vector) {
-  const bool inherits =
-      inherits_vectors(state_, key, value, type, keep_vector, stores_vectors_, comparable_bytes_);
+                            bool keep_vector, bool has_same_strings) {
+  const bool inherits = inherits_vectors(state_, key, value, type, keep_vector, stores_vectors_,
+                                         comparable_bytes_, has_same_strings);
   record(inherits ? side_effect::kind::inheriting_put : side_effect::kind::put, key, before_write(key));
   return keys_.put(key, state_.kept(std::move(value)), type, expiry_mark(state_, key, expiry));
 }

@@ -51,8 +51,10 @@ public:
   /// Call before a write that sets an expiry. Refuses unless its lease exists and has room for the key.
   bool admit(std::string_view key, const key_end& expiry);
   /// Returns whether the key was absent. `keep_vector`: a client's vector of the former value stays. One that
-  /// the nodes have made stays if the embedded text does.
-  bool put(std::string_view key, blob value, media_type type, const key_end& expiry, bool keep_vector);
+  /// the nodes have made stays if the embedded text does. `has_same_strings` saves reading both values for
+  /// that: the caller knows that they are JSON with the same strings in the same fields.
+  bool put(std::string_view key, blob value, media_type type, const key_end& expiry, bool keep_vector,
+           bool has_same_strings = false);
   /// Writes `v`, the newest version of the key, once more. It keeps its embedding.
   void rewrite(std::string_view key, const version& v, const key_end& expiry);
   /// Returns whether the key existed.

@@ -3,28 +3,14 @@
 #include "search/engine/chosen_fields.hpp"
 #include "storage/state/embedded_text.hpp"
 #include "tests/seed.hpp"
+#include "tests/storage/random_json.hpp"
 
 #include <gtest/gtest.h>
-
-#include <array>
-#include <random>
 
 namespace troupe::embedded_text_tests {
 namespace {
 
-/// Few names and strings, so that many pairs have the same text.
-std::string random_json(std::mt19937_64& random, int depth) {
-  constexpr std::array scalars{R"("x")", R"("\u0078")", R"("y")", R"("")", "1", "true", "null"};
-  constexpr std::array names{R"("a")", R"("\u0061")", R"("b")", R"("a.b")", R"("")"};
-  if (depth == 0 || random() % 3 == 0) return scalars.at(random() % scalars.size());
-  const bool is_object = random() % 3 != 0;
-  std::string text = is_object ? "{ " : "[";
-  for (auto left = random() % 3; left > 0; --left) {
-    if (is_object) text.append(names.at(random() % names.size())).append(" : ");
-    text.append(random_json(random, depth - 1)).append(left > 1 ? " , " : " ");
-  }
-  return text + (is_object ? "}" : "]");
-}
+using storage::testing::random_json;
 
 std::string text_of(const std::string& value, std::span<const std::string> fields) {
   return search::embeddable_text({"k", value, media_type::json, {}}, fields);

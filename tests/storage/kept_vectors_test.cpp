@@ -1,5 +1,8 @@
 // Which writes keep the vector of a value, and reads that return it.
 
+#include "storage/state/embedded_text.hpp"
+#include "tests/seed.hpp"
+#include "tests/storage/random_json.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>
@@ -99,6 +102,20 @@ TEST(kept_vectors, a_vector_of_the_model_stays_while_the_strings_stay) {
     write(d, {change});
     EXPECT_EQ(vector_of(d), stays ? vectors_of(1) : blob{});
     EXPECT_EQ(d.m.pending_vectors(), stays ? 0U : 1U);
+  }
+}
+
+TEST(kept_vectors, a_patch_keeps_the_vector_exactly_if_a_comparison_of_both_values_would) {
+  auto d = cluster_with(embedding_provider::http);
+  std::mt19937_64 random{test_seed()};
+  for (int round = 0; round < 5'000; ++round) {
+    const auto before = random_json(random, 3);
+    const auto changes = random_json(random, 2);
+    put_embedded(d, before);
+    write(d, {patch(changes)});
+    const auto after = d.m.run(get_query{"k", {}}).items.at(0).value;
+    ASSERT_EQ(!vector_of(d).empty(), same_embedded_text(before, after.view(), {}))
+        << before << " and " << changes;
   }
 }
 

@@ -14,6 +14,10 @@ namespace troupe::storage {
 
 namespace {
 
+bool has_quotes(std::string_view json) {
+  return json.find('"') != std::string_view::npos;
+}
+
 /// A value of the patch.
 struct patch_node {
   std::string_view name; ///< of a member, with its quotes
@@ -22,6 +26,9 @@ struct patch_node {
   std::map<std::string, std::size_t> places; ///< in `members`, by name
 
   bool removes() const { return text == "null"; }
+  bool may_add_strings() const {
+    return has_quotes(text) || std::ranges::any_of(members, &patch_node::may_add_strings);
+  }
 };
 
 patch_node read_patch(json_cursor& in, std::size_t depth_left, std::size_t& members_left) {
@@ -56,6 +63,7 @@ struct target_node {
   std::list<part> parts;   ///< to be joined with commas
   std::string_view indent; ///< before the last member
   std::string_view tail;   ///< the blanks before the closing brace
+  bool may_lose_strings = false;
 };
 struct target_node::part {
   /// Members that stay as they are; or, of a patched one, what comes before its value.
@@ -67,7 +75,7 @@ struct target_node::part {
 target_node read_target(json_cursor& in, const patch_node& patch) {
   target_node node;
   if (!patch.text.empty() || !in.take('{')) {
-    in.value();
+    node.may_lose_strings = has_quotes(in.value());
     return node;
   }
   std::map<const patch_node*, std::list<target_node::part>::iterator> patched;
@@ -81,9 +89,11 @@ target_node read_target(json_cursor& in, const patch_node& patch) {
     if (const auto found = patch.places.find(unescaped(name)); found != patch.places.end()) {
       const auto& member = patch.members[found->second];
       const auto head = in.since(begin);
-      if (const auto repeated = patched.find(&member); repeated != patched.end())
-        node.parts.erase(repeated->second);
-      patched[&member] = node.parts.insert(node.parts.end(), {head, &member, read_target(in, member)});
+      const auto repeated = patched.find(&member);
+      if (repeated != patched.end()) node.parts.erase(repeated->second);
+      node.parts.push_back({head, &member, read_target(in, member)});
+      node.may_lose_strings |= repeated != patched.end() || node.parts.back().value.may_lose_strings;
+      patched[&member] = std::prev(node.parts.end());
       run.reset();
     } else {
       in.value();
@@ -126,9 +136,14 @@ void append_merged(std::string& out, const target_node& target, const patch_node
   out.append(target.tail).append("}");
 }
 
+struct merged_value {
+  std::string bytes;
+  std::string warning;
+  bool has_same_strings = false; ///< False says nothing.
+};
+
 /// `before` is null for an absent key.
-outcome merge(const version* before, const merge_patch_operation& op, std::string& out,
-              std::string& warning) {
+outcome merge(const version* before, const merge_patch_operation& op, merged_value& out) {
   json_cursor patch_text{op.patch.view()};
   patch_text.blanks();
   auto members_left = merge_patch_operation::members_max;
@@ -139,9 +154,10 @@ outcome merge(const version* before, const merge_patch_operation& op, std::strin
   target_text.blanks();
   const auto target = read_target(target_text, patch);
   if (!target_text.finish()) return outcome::not_json;
-  warning = dotted_members{op.patch.view()}.warning_for(former.view());
-  append_merged(out, target, patch, op.value_bytes_max);
-  return out.size() > op.value_bytes_max ? outcome::value_too_large : outcome::applied;
+  out.warning = dotted_members{op.patch.view()}.warning_for(former.view());
+  out.has_same_strings = !target.may_lose_strings && !patch.may_add_strings();
+  append_merged(out.bytes, target, patch, op.value_bytes_max);
+  return out.bytes.size() > op.value_bytes_max ? outcome::value_too_large : outcome::applied;
 }
 
 } // namespace
@@ -149,16 +165,16 @@ outcome merge(const version* before, const merge_patch_operation& op, std::strin
 merge_patch_result apply_operation(write_transaction& txn, merge_patch_operation& op) {
   const auto* before = txn.keys().find(op.key);
   if (before && !txn.budget().spend_bytes(before->value.size())) return {};
-  std::string merged;
-  std::string warning;
-  const auto code = merge(before, op, merged, warning);
-  txn.warn(op.key, std::move(warning));
-  if (!txn.budget().spend_bytes(merged.size())) return {};
+  merged_value merged;
+  const auto code = merge(before, op, merged);
+  txn.warn(op.key, std::move(merged.warning));
+  if (!txn.budget().spend_bytes(merged.bytes.size())) return {};
   if (code != outcome::applied) {
     txn.refuse(code);
     return {};
   }
-  return {txn.put(op.key, blob{merged}, before ? before->type() : media_type::json, key_end::kept(), true)};
+  return {txn.put(op.key, blob{merged.bytes}, before ? before->type() : media_type::json, key_end::kept(),
+                  true, merged.has_same_strings)};
 }
 
 } // namespace troupe::storage

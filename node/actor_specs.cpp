@@ -249,10 +249,12 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
   indexes.restarts_max = search_restarts_max;
   indexes.clean_end_ms = indexer_end_ms;
   const auto log_end = p->data.recovered ? p->data.recovered->last_index : index_t{};
-  indexes.start = [p, raft, log_end](const supervisor_actor& supervisor) {
+  const auto log_replayed = p->data.recovered && p->data.values ? p->data.recovered->commit : index_t{};
+  indexes.start = [p, raft, log_end, log_replayed](const supervisor_actor& supervisor) {
     auto o = p->search.indexer;
     o.cluster = [known = p->cluster] { return known->get(); };
     o.log_end = log_end;
+    o.log_replayed = log_replayed;
     o.named_models = named_workers(*p, &model_actors::queries);
     o.supervisor = supervisor;
     o.memory = p->memory;

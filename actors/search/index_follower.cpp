@@ -72,26 +72,33 @@ void index_follower::start() {
   updates_.reset({});
   publish_progress();
   const auto saved = memory_.is_short() ? std::nullopt : saved_.find_text();
-  if (!saved) return open_view(nullptr);
+  if (!saved && !options_.log_replayed) return open_view(nullptr);
   phase_ = awaiting_log{};
-  await_log(*saved, {});
+  await_log(saved, {});
 }
 
-void index_follower::await_log(index_t saved, changes_request next) {
+void index_follower::await_log(std::optional<index_t> saved, changes_request next) {
   ask<storage::change_batch>(
-      std::move(next), caf::infinite, [this, saved](auto&, storage::change_batch& position) {
-        if (const auto end = std::max(position.upto, options_.log_end); saved > end)
-          return scan_without_file(options_.text_file + ": it is ahead of the log: of index " +
-                                   std::to_string(saved.value) + ", and the log ends at " +
-                                   std::to_string(end.value));
-        if (position.upto >= saved) return load_text(position);
+      std::move(next), caf::infinite, [this, saved](auto&, storage::change_batch& position) mutable {
+        if (const auto end = std::max(position.upto, options_.log_end); saved > end) {
+          saved_.refuse_text(options_.text_file + ": it is ahead of the log: of index " +
+                             std::to_string(saved->value) + ", and the log ends at " +
+                             std::to_string(end.value));
+          saved.reset();
+        }
+        if (position.upto >= std::max(saved.value_or(index_t{}), options_.log_replayed))
+          return end_wait_for_log(saved.has_value(), position);
         await_log(saved, {{position.upto}, position.embedding.id, true});
-        phase_ = awaiting_log{std::move(position), context_.time()};
+        phase_ = awaiting_log{saved.has_value(), std::move(position), context_.time()};
       });
 }
 
-void index_follower::load_text(const storage::change_batch& position) {
+void index_follower::end_wait_for_log(bool has_file, const storage::change_batch& position) {
   ++starts_; // a request for the log may still be open
+  has_file ? load_text(position) : open_view(nullptr);
+}
+
+void index_follower::load_text(const storage::change_batch& position) {
   embedding_ = position.embedding;
   auto collections = position.collections; // the position may belong to the phase
   phase_ = loading{};
@@ -317,7 +324,7 @@ void index_follower::on_tick(bool searches_wait) {
   if (const auto* wait = std::get_if<awaiting_log>(&phase_);
       wait && wait->position &&
       now >= wait->since_ms + (searches_wait ? log_patience_of_search_ms : log_patience_ms))
-    load_text(*wait->position);
+    end_wait_for_log(wait->has_file, *wait->position);
   if (searches_wait) note_search();
 }
 

@@ -51,8 +51,9 @@ public:
 private:
   /// The next tick starts over.
   struct failed {};
-  /// The log is not applied as far as the saved text index.
+  /// The log is not applied as far as the saved text index, or as indexer_options::log_replayed.
   struct awaiting_log {
+    bool has_file = false;
     std::optional<storage::change_batch> position = {}; ///< without items
     std::int64_t since_ms = 0;
   };
@@ -82,7 +83,8 @@ private:
   template <class Answer, class Request, class Then>
   void ask(Request request, caf::duration timeout, Then then);
 
-  void await_log(index_t saved, changes_request next);
+  void await_log(std::optional<index_t> saved, changes_request next);
+  void end_wait_for_log(bool has_file, const storage::change_batch& position);
   void load_text(const storage::change_batch& position);
   void scan_without_file(const std::string& why);
   void open_view(std::shared_ptr<search::catalog_loader> from_file);

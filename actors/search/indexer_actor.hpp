@@ -56,6 +56,8 @@ struct indexer_options {
   std::function<std::uint64_t()> snapshot_bytes = [] { return std::uint64_t{0}; }; ///< of the largest one
   std::function<cluster_id()> cluster = [] { return cluster_id{}; };
   index_t log_end; ///< of this node's log when it started
+  /// It reads no value before the log is applied this far. A value that the log deletes may be unreadable.
+  index_t log_replayed;
   /// While searches wait, it sends itself ticks so often; then a tick a second is enough. 0: it does not.
   std::int64_t own_tick_ms = 0;
   /// While nobody searches, it pulls changes only so often, and wakes once for many writes. 0: at once.

@@ -107,6 +107,15 @@ TEST_F(indexer_saved_text, the_start_waits_for_the_log_and_indexes_only_later_wr
   EXPECT_EQ(disk.files(), keys{path});
 }
 
+TEST_F(indexer_saved_text, without_a_file_no_value_is_read_before_the_committed_log_is_replayed) {
+  options.log_replayed = index_t{2};
+  start();
+  write(putting_text("a", "red shoes"));
+  EXPECT_FALSE(status.ready);
+  write(deleting_key("a"));
+  expect_logged("indexer: ready revision=2 documents=0 terms=0");
+}
+
 TEST_F(indexer_saved_text, without_a_leader_the_snapshot_is_searched) {
   save_two_values();
   start();

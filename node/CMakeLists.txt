@@ -1,6 +1,6 @@
 # Apart from the rest, because tests start nodes from a folder without gateway and middleman.
-set(data_sources liveness.cpp open_data.cpp open_values.cpp process_stats.cpp recover.cpp salvage.cpp
-  scratch_files.cpp)
+set(data_sources liveness.cpp open_data.cpp open_values.cpp process_stats.cpp recover.cpp recover_replay.cpp
+  salvage.cpp scratch_files.cpp)
 troupe_library(node_data SOURCES ${data_sources} PRECOMPILED caf LINKS troupe::actors troupe::config)
 if(TROUPE_DELIBERATE_BUGS)
   return() # no server with bugs in it, whatever is asked for

@@ -2,8 +2,7 @@
 
 #include "base/deliberate_bug.hpp"
 #include "base/entry_archive.hpp"
-#include "node/open_data.hpp"
-#include "storage/log/log_reader.hpp"
+#include "node/recover_replay.hpp"
 #include "storage/snapshots/read_view.hpp"
 
 #include <algorithm>
@@ -14,11 +13,6 @@ namespace troupe {
 
 namespace {
 
-constexpr std::size_t read_bytes = 4u << 20;
-/// Small, because these segments contain little more than a header. The node creates later segments in its
-/// own size.
-constexpr std::uint64_t segment_bytes = 64u << 10;
-constexpr std::size_t record_bytes_max = storage::wal_options{}.record_bytes_max;
 constexpr std::size_t recoveries_bytes_max = 256u << 10;
 /// No real counter reaches this: a million per second for two thousand years.
 constexpr std::uint64_t counter_max = std::uint64_t{1} << 56;
@@ -57,58 +51,6 @@ std::string names_of(const membership& members) {
   for (auto& m : members.members)
     out += (out.empty() ? "" : ",") + m.id.name;
   return out;
-}
-
-result<opened_data> open_for_reading(const surveyed_folder& f) {
-  open_data_options options;
-  options.folder = f.path;
-  options.self = f.node;
-  options.segment_bytes = segment_bytes;
-  options.also_lost_log = true;
-  options.spilled = f.spilled;
-  auto opened = open_data(*f.files, options);
-  if (auto* why = std::get_if<cannot_start>(&opened))
-    return error{why->code == exit_code::storage ? errc::corrupt : errc::foreign, why->why};
-  return std::move(std::get<opened_data>(opened));
-}
-
-/// Applies the whole log to the state, including entries that may not have been committed. Keys whose values
-/// on disk are lost are removed then.
-result<value_losses> apply_all(const surveyed_folder& f, opened_data& data) {
-  auto& state = *data.state;
-  std::optional<value_salvage> salvage;
-  if (data.salvaged)
-    if (auto checked = salvage.emplace(state, *data.salvaged).check_start(data.folder.value_folder());
-        !checked)
-      return checked.error();
-  storage::log_reader log{*f.files, data.log->map(), record_bytes_max};
-  while (state.applied() < f.last) {
-    auto entries = log.read(state.applied() + 1, f.last, read_bytes);
-    if (!entries) return entries.error();
-    for (auto& e : *entries) {
-      if (!state.can_apply(e))
-        return error{errc::foreign,
-                     f.path + ": entry " + std::to_string(e.index.value) +
-                         " of the log was written by a later version; use that one's troupe-recover"};
-      if (salvage)
-        salvage->apply(e);
-      else
-        state.apply(e);
-    }
-    while (state.compact_some(1'000)) {
-    }
-    if (auto relieved = state.relieve_values(); !relieved) return relieved.error();
-  }
-  return salvage ? salvage->finish() : value_losses{};
-}
-
-/// Does the same again, and fails if other keys are lost than those that survey() has reported.
-result<void> apply_as_surveyed(const surveyed_folder& f, opened_data& data) {
-  const auto losses = apply_all(f, data);
-  if (!losses) return losses.error();
-  if (losses->keys == f.losses.keys && losses->vectors == f.losses.vectors) return {};
-  return error{errc::io_error,
-               f.path + ": other values are unreadable now; copy the directory to another disk"};
 }
 
 /// Prepares the output folder: removes the files of an interrupted recovery, and refuses a folder that
@@ -155,7 +97,7 @@ result<snapshot_meta> write_snapshot(file_system& files, const std::string& fold
 result<void> write_log(file_system& files, const std::string& folder, const snapshot_meta& snapshot) {
   storage::wal_options options;
   options.folder = folder;
-  options.segment_bytes = segment_bytes;
+  options.segment_bytes = recovery_segment_bytes;
   storage::recovered_log nothing;
   auto log = storage::wal::open(files, options, nothing);
   if (!log) return log.error();
@@ -311,7 +253,7 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder,
   auto* self = out.members().find(out.node);
   if (!self || self->storage != out.storage)
     return error{errc::foreign, folder + ": its log says that " + out.node.name + " was removed or replaced"};
-  out.notes = opened->notes;
+  if (!opened->notes.empty()) out.notes = "a start would report: " + opened->notes;
   if (opened->replica == replica_state::quarantined)
     out.notes += "ITS DATA DIFFERS FROM THAT OF THE MAJORITY; prefer another directory. ";
   else if (opened->replica == replica_state::differs)
@@ -324,7 +266,7 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder,
   return out;
 }
 
-result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders) {
+result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders, bool for_backup) {
   const auto rank = [](const surveyed_folder& f) {
     const auto* self = f.members().find(f.node);
     const auto losses = f.losses.keys.size() + f.losses.vectors.size();
@@ -365,7 +307,7 @@ result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders)
   }
   for (auto& m : best.members().members)
     if (!given(m)) plan.lost.push_back(m.id);
-  if (plan.voters_found > plan.voters / 2)
+  if (plan.voters_found > plan.voters / 2 && !for_backup)
     return error{errc::invalid_argument,
                  "these are " + std::to_string(plan.voters_found) + " of " + std::to_string(plan.voters) +
                      " voters, a majority: nothing is lost. Start these nodes, they elect a leader"};

@@ -47,6 +47,7 @@ struct surveyed_folder {
   std::string notes;     ///< what a node would truncate or repair at its start; empty: the log is clean
   std::string missing;   ///< where the end of the log is damaged, and what it has lost; empty: nothing
   value_losses losses;
+  std::vector<blob> copies; ///< These values of other folders may replace lost ones.
 
   const membership& members() const { return memberships.back(); }
 };
@@ -69,8 +70,8 @@ struct recovery_plan {
 
 /// errc::invalid_argument, with an explanation, when the folders belong to different clusters, when two
 /// belong to the same node, or when they are a majority: then nothing is lost, and the nodes should simply be
-/// started.
-result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders);
+/// started. A backup starts no second cluster, so it may be made from a majority too.
+result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders, bool for_backup = false);
 
 struct recovery_order {
   std::string output; ///< path of the new folder: missing, empty, or left behind by an interrupted recovery

@@ -6,6 +6,7 @@
 #include "base/utc_text.hpp"
 #include "config/member.hpp"
 #include "node/reachable_members.hpp"
+#include "node/recover_replay.hpp"
 #include "node/recover_report.hpp"
 #include "program/backup_options.hpp"
 #include "program/spilled_values.hpp"
@@ -90,6 +91,17 @@ result<void> check_distinct(const std::vector<std::string>& folders) {
   return {};
 }
 
+/// Refuses a backup that would not go where its name seems to say, or into a directory that is to stay as it
+/// is.
+result<void> check_backup_path(const arguments& given) {
+  if (given.backup == "-")
+    return error{errc::invalid_argument, "--backup cannot write to standard output; name a file"};
+  for (const auto& folder : given.folders)
+    if (!given.backup.empty() && absolute(given.backup).starts_with(absolute(folder) + "/"))
+      return error{errc::invalid_argument, "--backup has to be outside of the data directory " + folder};
+  return {};
+}
+
 /// Refuses to continue while members of the old cluster answer. Clients know both clusters by the same
 /// addresses, and each lacks the writes that the other acknowledges.
 result<void> check_stopped(const std::vector<member>& old, const common_arguments& given) {
@@ -116,6 +128,7 @@ int save_backup(const surveyed_folder& from, const arguments& given) {
 
 int run(const arguments& given) {
   if (auto distinct = check_distinct(given.folders); !distinct) return report(distinct.error());
+  if (auto apart = check_backup_path(given); !apart) return report(apart.error());
   auto& files = real_file_system();
   std::vector<surveyed_folder> folders;
   for (auto& path : given.folders) {
@@ -124,10 +137,12 @@ int run(const arguments& given) {
     show(*found);
     folders.push_back(std::move(*found));
   }
-  auto plan = plan_recovery(folders);
+  auto plan = plan_recovery(folders, !given.backup.empty());
   if (!plan) return report(plan.error());
+  const auto copied = copy_lost_values(folders, plan->chosen);
+  if (!copied) return report(copied.error());
   auto& best = folders[plan->chosen];
-  show(*plan, best);
+  show(*plan, best, *copied);
   if (!given.backup.empty()) return save_backup(best, given);
   auto cluster = best.members().cluster.to_string();
   if (given.confirmed.empty() && !given.output.empty()) {

@@ -24,16 +24,23 @@ std::string key_on_one_line(std::string_view key) {
   return out;
 }
 
+void show_keys_of(const value_losses& losses) {
+  for (const auto& key : losses.keys)
+    std::printf("  LOST KEY  %s\n", key_on_one_line(key).c_str());
+  for (const auto& key : losses.vectors)
+    std::printf("  NO VECTOR %s\n", key_on_one_line(key).c_str());
+  for (const auto& keys : losses.uncertain.ranges())
+    std::printf("  UNCERTAIN %s\n",
+                (keys.end == keys.start + '\0' ? key_on_one_line(keys.start) : range_text(keys)).c_str());
+}
+
 void show_losses(const value_losses& losses) {
   for (const auto& why : losses.damage)
     std::printf("  DAMAGED   %s\n", why.c_str());
   if (losses.stops_at)
     std::printf("  DAMAGED   the node stops at log entry %llu, which needs a lost value\n",
                 static_cast<unsigned long long>(losses.stops_at.value));
-  for (const auto& key : losses.keys)
-    std::printf("  LOST KEY  %s\n", key_on_one_line(key).c_str());
-  for (const auto& key : losses.vectors)
-    std::printf("  NO VECTOR %s\n", key_on_one_line(key).c_str());
+  show_keys_of(losses);
 }
 
 void show_effect_of(const surveyed_folder& best) {
@@ -51,7 +58,8 @@ void show_effect_of(const surveyed_folder& best) {
   if (losses.first_guessed)
     std::printf(
         "Log entry %llu needs a lost value, and is applied as if that were an empty JSON object. If it had\n"
-        "another outcome, so may have any conditional write after it. The log ends with entry %llu.\n",
+        "another outcome, the UNCERTAIN keys are wrong, and so may be any conditional write after it. The\n"
+        "log ends with entry %llu.\n",
         static_cast<unsigned long long>(losses.first_guessed.value),
         static_cast<unsigned long long>(best.last.value));
 }
@@ -80,7 +88,7 @@ void show(const surveyed_folder& f) {
     std::printf("  state     %s\n", f.notes.empty() ? "clean" : f.notes.c_str());
 }
 
-void show(const recovery_plan& plan, const surveyed_folder& best) {
+void show(const recovery_plan& plan, const surveyed_folder& best, std::size_t copied) {
   std::printf("\n%zu of %zu voters are here; a majority is %zu.\n", plan.voters_found, plan.voters,
               plan.voters / 2 + 1);
   if (best.losses.any()) std::printf("A damaged directory does not count.\n");
@@ -88,8 +96,12 @@ void show(const recovery_plan& plan, const surveyed_folder& best) {
   if (!best.missing.empty())
     std::printf("WRITES ARE MISSING: its end is damaged, and a new cluster gets the entries up to %llu.\n",
                 static_cast<unsigned long long>(best.last.value));
+  if (copied != 0) {
+    std::printf("What it has lost of %zu keys is taken from the other directories.\n", copied);
+    show_keys_of(best.losses);
+  }
   show_effect_of(best);
-  if (plan.has_all_logs) return;
+  if (plan.has_all_logs || plan.voters_found > plan.voters / 2) return;
   std::printf(
       "WRITES MAY BE LOST: what was acknowledged by the lost nodes alone is in none of these logs, and\n"
       "nobody can tell what that was. Writes whose answer was an error or never came may appear.\n");

@@ -8,15 +8,23 @@ namespace troupe {
 
 namespace {
 
-std::vector<blob> compared_values_of(const entry& e) {
-  std::vector<blob> found;
-  if (e.kind != entry_kind::command) return found;
+/// Calls `use` with each compare and operation of the entry, if that is a transaction.
+template <class Use>
+void each_part_of(const entry& e, Use use) {
+  if (e.kind != entry_kind::command) return;
   const auto decoded = decode_command(e.payload.view());
   const auto* t = decoded ? std::get_if<transaction>(&decoded->body) : nullptr;
-  if (t == nullptr) return found;
-  any_part(*t, [&]<class Part>(const Part& part) {
-    if constexpr (std::same_as<Part, compare>) found.push_back(part.value);
+  if (t == nullptr) return;
+  any_part(*t, [&](const auto& part) {
+    use(part);
     return false;
+  });
+}
+
+std::vector<blob> compared_values_of(const entry& e) {
+  std::vector<blob> found;
+  each_part_of(e, [&]<class Part>(const Part& part) {
+    if constexpr (std::same_as<Part, compare>) found.push_back(part.value);
   });
   return found;
 }
@@ -48,12 +56,28 @@ void value_salvage::apply(const entry& e) {
   const auto stand_ins = values_.stand_ins();
   state_.apply(e);
   if (!losses_.stops_at && values_.failed_reads() != failed_reads) losses_.stops_at = e.index;
-  if (!losses_.first_guessed && values_.stand_ins() != stand_ins) losses_.first_guessed = e.index;
+  if (values_.stand_ins() != stand_ins) note_guess(e);
+}
+
+void value_salvage::note_guess(const entry& e) {
+  if (!losses_.first_guessed) losses_.first_guessed = e.index;
+  each_part_of(e, [this](const auto& part) {
+    const auto f = part.footprint();
+    const std::string start{f.keys.start};
+    if (f.reads && !f.keys.is_range) read_in_vain_.insert(start);
+    if (f.writes != write_kind::none)
+      written_by_guesses_.push_back({start, f.keys.is_range ? std::string{f.keys.end} : start + '\0'});
+  });
 }
 
 result<value_losses> value_salvage::finish() {
   values_.suggest({});
   find_losses();
+  losses_.read_in_vain.assign(read_in_vain_.begin(), read_in_vain_.end());
+  std::erase_if(written_by_guesses_, [this](const key_ranges::range& keys) {
+    return keys.end == keys.start + '\0' && std::ranges::binary_search(losses_.keys, keys.start);
+  });
+  losses_.uncertain = key_ranges::union_of(std::move(written_by_guesses_));
   if (auto checked = check_history(); !checked) return checked.error();
   for (const auto& key : losses_.vectors)
     state_.discard_vectors(key);

@@ -3,9 +3,11 @@
 // What `troupe recover` does about values on disk that cannot be read: it finds the keys that have lost them,
 // and takes those keys out of the state.
 
+#include "command/key_ranges.hpp"
 #include "storage/state/state_machine.hpp"
 #include "values/salvaged_values.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +22,10 @@ struct value_losses {
   index_t stops_at;
   /// This is the first log entry that was applied with a stand-in, and so may have had another outcome.
   index_t first_guessed;
+  /// Such entries may have read the lost values of these keys. They ascend.
+  std::vector<std::string> read_in_vain;
+  /// Such entries may have written these keys, which are not lost.
+  key_ranges uncertain;
 
   bool any() const { return !damage.empty() || !keys.empty() || !vectors.empty() || stops_at; }
 };
@@ -36,6 +42,7 @@ public:
   result<value_losses> finish();
 
 private:
+  void note_guess(const entry& e);
   void find_losses();
   result<void> check_history();
   result<void> delete_lost_keys();
@@ -43,6 +50,8 @@ private:
   storage::state_machine& state_;
   salvaged_values& values_;
   value_losses losses_;
+  std::set<std::string> read_in_vain_;
+  std::vector<key_ranges::range> written_by_guesses_;
 };
 
 } // namespace troupe

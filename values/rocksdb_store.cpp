@@ -3,6 +3,8 @@
 #include "base/file.hpp"
 #include "values/rocksdb_erasure.hpp"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <mutex>
@@ -69,6 +71,9 @@ public:
 
   result<void> write(std::span<const numbered_value> values) override {
     if (auto allowed = allow_writes(); !allowed || values.empty()) return allowed;
+    // If the directory was removed, the open tables are the last copy, and their backup begins with a write.
+    // Any failure of this call shows in that write.
+    ::mkdir(directory_.c_str(), S_IRWXU);
     if (auto added = db_->add(values, true); !added) return added;
     return merge_overlays(*db_);
   }

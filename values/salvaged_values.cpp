@@ -143,6 +143,12 @@ void salvaged_values::suggest(std::vector<blob> candidates) {
   candidates_ = std::move(candidates);
 }
 
+void salvaged_values::use_copies(const std::vector<blob>& copies) {
+  const std::lock_guard lock{mutex_};
+  for (const auto& one : copies)
+    copies_.emplace(one.checksum(), one);
+}
+
 result<blob> salvaged_values::read(const value_reference& value, value_use) {
   const std::lock_guard lock{mutex_};
   if (!tables_) {
@@ -153,6 +159,9 @@ result<blob> salvaged_values::read(const value_reference& value, value_use) {
   unread_numbers_.erase(value.number);
   auto found = tables_->find(value);
   if (!found || !found->empty()) return found;
+  // The other pool may have lost its copy too, and then gives a stand-in.
+  for (auto [copy, end] = copies_.equal_range(value.checksum); copy != end; ++copy)
+    if (auto bytes = copy->second.loaded(); is_value(bytes, value)) return bytes;
   if (!gives_stand_ins_)
     return error{errc::io_error,
                  directory_ + ": a value can no longer be read; copy the directory to another disk"};

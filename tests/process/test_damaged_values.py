@@ -221,6 +221,58 @@ def test_recover_saves_all_but_the_key_whose_patch_stops_every_start(filled, tmp
     assert served(node) == values | {"k9": "swapped"}
 
 
+def test_recover_names_the_keys_that_a_write_with_an_unknown_outcome_may_have_changed(filled):
+    node, _, tables = filled
+    both = {"success": [{"patch": {"key": "k3", "value": {"a": 1}}}, {"delete": {"key": "k1"}}]}
+    assert node.request("POST", "/v1/txn", json.dumps(both), JSON).status == 200
+    node.kill()
+    flip(tables["k3"], 100)
+    report = troupe("recover", "--data-dir", node.data_dir)
+    assert lost_keys(report) == {"k3"} and re.findall(r"  UNCERTAIN (.*)", report) == ["k1"]
+
+
+def test_recover_takes_lost_values_from_the_other_directories(make_cluster, tmp_path):
+    cluster = make_cluster(settings=SETTINGS).start()
+    dice, values, tables = random.Random(1), {}, {}
+    survivors = cluster.nodes[:2]
+    for node in survivors:
+        before = set(tables_of(node, sizes=False))
+        values[f"k{node.id}"] = put(node, f"k{node.id}", dice)
+        cluster.wait_settled()
+        for each in survivors:
+            snapshot(each)
+        (tables[node.id],) = set(tables_of(node, sizes=False)) - before
+    for key in values:
+        assert survivors[0].request("PATCH", f"/v1/kv/{key}", b'{"a":1}', PATCH).status == 200
+    cluster.wait_settled()
+    for node in cluster.nodes:
+        node.kill()
+    for table in tables.values():
+        flip(table, 100)
+    given = [argument for node in survivors for argument in ("--data-dir", node.data_dir)]
+    report = troupe("recover", *given, "--backup", tmp_path / "saved")
+    assert "backup of 2 keys" in report and "KEYS ARE LOST" not in report
+    saved = (tmp_path / "saved").read_bytes()
+    assert all(value["noise"].encode() in saved for value in values.values())
+
+
+def test_recover_makes_a_backup_of_an_intact_directory_but_not_into_it(filled, tmp_path):
+    node, values, _ = filled
+    node.kill()
+    command = ("recover", "--data-dir", node.data_dir, "--backup")
+    assert "outside of the data directory" in troupe(*command, node.data_dir / "values" / "saved", code=2)
+    assert "standard output" in troupe(*command, "-", code=2)
+    assert f"backup of {len(values)} keys" in troupe(*command, tmp_path / "saved")
+
+
+def test_a_running_node_whose_values_were_all_removed_still_makes_a_backup(filled, tmp_path):
+    node, values, _ = filled
+    put(node, "later", random.Random(2))
+    shutil.rmtree(node.data_dir / "values")
+    troupe("--endpoints", f"127.0.0.1:{node.peer_port}", "backup", tmp_path / "backup")
+    assert f"{len(values) + 1} keys" in troupe("backups", "verify", tmp_path / "backup")
+
+
 @pytest.mark.parametrize("values", ["disk", "memory"])
 @pytest.mark.parametrize("harm", [lambda path: flip(path, 1_000), os.unlink], ids=["flip", "remove"])
 def test_damage_in_the_log_before_the_snapshot_costs_no_later_write(make_cluster, tmp_path, values, harm):

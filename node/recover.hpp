@@ -13,6 +13,7 @@
 #include "storage/state/state_machine.hpp"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -47,7 +48,8 @@ struct surveyed_folder {
   std::string notes;     ///< what a node would truncate or repair at its start; empty: the log is clean
   std::string missing;   ///< where the end of the log is damaged, and what it has lost; empty: nothing
   value_losses losses;
-  std::vector<blob> copies; ///< These values of other folders may replace lost ones.
+  /// These values of other folders may replace the lost ones with these numbers.
+  std::multimap<std::uint64_t, blob> copies;
 
   const membership& members() const { return memberships.back(); }
 };

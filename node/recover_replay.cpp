@@ -29,21 +29,38 @@ result<void> replay(const surveyed_folder& f, opened_data& data, index_t last, A
   return {};
 }
 
-/// Only the values of a snapshot can be lost, since the log has the later ones. So it takes the values that
-/// the other directory has for the same keys, as near as it can to that entry.
-result<void> add_copies(const surveyed_folder& other, surveyed_folder& damaged) {
+/// Returns the keys that have lost a value or vectors, or may have, as the snapshot has them. Only its values
+/// can be lost, since the log has the later ones.
+result<std::vector<storage::key_change>> wanted_items_of(const surveyed_folder& damaged) {
+  const auto data = open_for_reading(damaged);
+  if (!data) return data.error();
+  std::vector<storage::key_change> items;
+  for (const auto* keys : {&damaged.losses.keys, &damaged.losses.vectors, &damaged.losses.read_in_vain})
+    for (const auto& key : *keys)
+      if (auto item = data->state->current(key); item.exists) items.push_back(std::move(item));
+  return items;
+}
+
+/// Takes what the other directory has for the same keys, as near as it can to the entry of that snapshot.
+result<void> add_copies(const surveyed_folder& other, const std::vector<storage::key_change>& wanted,
+                        surveyed_folder& damaged) {
   auto data = open_for_reading(other);
   if (!data) return data.error();
   auto& state = *data->state;
   const auto apply = [&](const entry& e) { state.apply(e); };
   if (auto applied = replay(other, *data, std::min(damaged.snapshot.index, other.last), apply); !applied)
     return applied;
-  for (const auto* keys : {&damaged.losses.keys, &damaged.losses.vectors, &damaged.losses.read_in_vain})
-    for (const auto& key : *keys)
-      for (auto& item : state.scan({key, key + '\0'}, 1).items) {
-        damaged.copies.push_back(std::move(item.value));
-        if (item.embedding) damaged.copies.push_back(item.embedding->vectors);
-      }
+  const auto offer = [&](const blob& own, const blob& copy) {
+    if (own.is_handle()) damaged.copies.emplace(value_handle::of(own).number, copy);
+  };
+  for (const auto& own : wanted) {
+    const auto theirs = state.current(own.key);
+    if (theirs.exists) offer(own.value, theirs.value);
+    if (own.embedding && theirs.embedding) offer(own.embedding->vectors, theirs.embedding->vectors);
+    if (theirs.mod_revision == own.mod_revision) continue;
+    for (const auto& earlier : state.run(get_query{own.key, own.mod_revision}).items)
+      offer(own.value, earlier.value);
+  }
   return {};
 }
 
@@ -88,13 +105,15 @@ result<void> apply_as_surveyed(const surveyed_folder& f, opened_data& data) {
                f.path + ": other values are unreadable now; copy the directory to another disk"};
 }
 
-result<std::size_t> copy_lost_values(std::vector<surveyed_folder>& folders, std::size_t chosen) {
+result<bool> copy_lost_values(std::vector<surveyed_folder>& folders, std::size_t chosen) {
   auto& damaged = folders.at(chosen);
   auto& losses = damaged.losses;
-  const auto lost = losses.keys.size() + losses.vectors.size();
-  if (folders.size() == 1 || (lost == 0 && !losses.first_guessed)) return std::size_t{0};
+  if (folders.size() == 1 || (losses.keys.empty() && losses.vectors.empty() && !losses.first_guessed))
+    return false;
+  const auto wanted = wanted_items_of(damaged);
+  if (!wanted) return wanted.error();
   for (const auto& other : folders)
-    if (auto added = &other == &damaged ? result<void>{} : add_copies(other, damaged); !added)
+    if (auto added = &other == &damaged ? result<void>{} : add_copies(other, *wanted, damaged); !added)
       return added.error();
   auto data = open_for_reading(damaged);
   auto left = data ? apply_all(damaged, *data) : data.error();
@@ -103,7 +122,7 @@ result<std::size_t> copy_lost_values(std::vector<surveyed_folder>& folders, std:
   left->damage = std::move(losses.damage);
   left->stops_at = losses.stops_at;
   losses = *std::move(left);
-  return lost - std::min(lost, losses.keys.size() + losses.vectors.size());
+  return true;
 }
 
 } // namespace troupe

@@ -21,7 +21,7 @@ result<value_losses> apply_all(const surveyed_folder& f, opened_data& data);
 result<void> apply_as_surveyed(const surveyed_folder& f, opened_data& data);
 
 /// Takes the values and vectors that the chosen directory has lost from the others, where these have them,
-/// and corrects its losses. Returns the number of keys for which that has succeeded.
-result<std::size_t> copy_lost_values(std::vector<surveyed_folder>& folders, std::size_t chosen);
+/// and corrects its losses. Returns false if it has lost none, or there is no other directory.
+result<bool> copy_lost_values(std::vector<surveyed_folder>& folders, std::size_t chosen);
 
 } // namespace troupe

@@ -88,7 +88,7 @@ void show(const surveyed_folder& f) {
     std::printf("  state     %s\n", f.notes.empty() ? "clean" : f.notes.c_str());
 }
 
-void show(const recovery_plan& plan, const surveyed_folder& best, std::size_t copied) {
+void show(const recovery_plan& plan, const surveyed_folder& best, bool copied) {
   std::printf("\n%zu of %zu voters are here; a majority is %zu.\n", plan.voters_found, plan.voters,
               plan.voters / 2 + 1);
   if (best.losses.any()) std::printf("A damaged directory does not count.\n");
@@ -96,8 +96,8 @@ void show(const recovery_plan& plan, const surveyed_folder& best, std::size_t co
   if (!best.missing.empty())
     std::printf("WRITES ARE MISSING: its end is damaged, and a new cluster gets the entries up to %llu.\n",
                 static_cast<unsigned long long>(best.last.value));
-  if (copied != 0) {
-    std::printf("What it has lost of %zu keys is taken from the other directories.\n", copied);
+  if (copied) {
+    std::printf("Its lost values are taken from the other directories, where these have them.\n");
     show_keys_of(best.losses);
   }
   show_effect_of(best);

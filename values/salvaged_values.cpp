@@ -143,10 +143,9 @@ void salvaged_values::suggest(std::vector<blob> candidates) {
   candidates_ = std::move(candidates);
 }
 
-void salvaged_values::use_copies(const std::vector<blob>& copies) {
+void salvaged_values::use_copies(const std::multimap<std::uint64_t, blob>& by_number) {
   const std::lock_guard lock{mutex_};
-  for (const auto& one : copies)
-    copies_.emplace(one.checksum(), one);
+  copies_ = by_number;
 }
 
 result<blob> salvaged_values::read(const value_reference& value, value_use) {
@@ -160,7 +159,7 @@ result<blob> salvaged_values::read(const value_reference& value, value_use) {
   auto found = tables_->find(value);
   if (!found || !found->empty()) return found;
   // The other pool may have lost its copy too, and then gives a stand-in.
-  for (auto [copy, end] = copies_.equal_range(value.checksum); copy != end; ++copy)
+  for (auto [copy, end] = copies_.equal_range(value.number); copy != end; ++copy)
     if (auto bytes = copy->second.loaded(); is_value(bytes, value)) return bytes;
   if (!gives_stand_ins_)
     return error{errc::io_error,

@@ -30,9 +30,9 @@ public:
 
   /// Until the next call, read() takes one of these for a lost value of the same size and checksum.
   void suggest(std::vector<blob> candidates);
-  /// read() always takes one of these for a lost value of the same size and checksum. They may be handles of
-  /// another pool.
-  void use_copies(const std::vector<blob>& copies);
+  /// read() always takes one of these for the lost value with that number, if it has the same size and
+  /// checksum. They may be handles of another pool.
+  void use_copies(const std::multimap<std::uint64_t, blob>& by_number);
   /// From now on read() fails for a lost value. A failing disk may lose one that it has given before.
   void end_stand_ins() { gives_stand_ins_ = false; }
   bool has_stand_in(std::string_view bytes) const { return bytes.find(marker_) != std::string_view::npos; }
@@ -54,7 +54,7 @@ private:
   std::mutex mutex_;
   std::unique_ptr<table_set> tables_; ///< They are listed at the first read.
   std::vector<blob> candidates_;
-  std::multimap<std::uint32_t, blob> copies_; ///< by checksum
+  std::multimap<std::uint64_t, blob> copies_;
   std::vector<value_reference> restored_;
   std::set<std::uint64_t> unread_numbers_;
   std::map<std::string, std::string> damage_;

@@ -49,6 +49,9 @@ struct answer_estimator {
   }
   void operator()(const search_result& found) {
     add_hits(found.hits);
+    for (const auto& facet : found.facets)
+      for (const auto& one : facet.values)
+        add_item(one.value.size());
     for (const auto& other : found.further)
       (*this)(other);
   }
@@ -76,6 +79,7 @@ struct answer_estimator {
     for (const auto& one : listing.collections) {
       add_item(one.name.size() + charge_of(one.settings) + answer_overhead);
       add_texts(one.warnings);
+      if (one.filter_fields) size.overhead += one.filter_fields->size() * item_overhead;
     }
   }
   void operator()(const backup_part& part) { size.content += part.bytes.size(); }

@@ -20,14 +20,13 @@ api_options with_metrics(api_options options, frontend& front, const recent_metr
   return options;
 }
 
-/// A single value is mostly sent as it is. The other kinds of answers are small, or need the loop.
+/// A single value, and the part of a backup, are mostly sent as they are.
 bool takes_long_to_render(const answer_body& body) {
   const auto* page = std::get_if<query_result>(&body);
   const auto* write = std::get_if<command_result>(&body);
-  const bool has_many = (page && page->items.size() + page->directories.size() + page->leases.size() > 1) ||
-                        (write && !write->results.empty()) || std::holds_alternative<search_result>(body) ||
-                        std::holds_alternative<watch_result>(body);
-  return has_many && estimate_size(body).total() >= frontend::large_answer_bytes;
+  const bool is_one = (page && page->items.size() + page->directories.size() + page->leases.size() <= 1) ||
+                      (write && write->results.empty()) || std::holds_alternative<backup_part>(body);
+  return !is_one && estimate_size(body).total() >= frontend::large_answer_bytes;
 }
 
 } // namespace

@@ -111,6 +111,7 @@ void index_backlog::add(std::vector<storage::key_change> changes, const earlier_
     auto& queue = queues_[queue_of(change.key)];
     const auto bytes = queue.bytes();
     waiting_ += queue.empty() ? 1 : 0;
+    added_bytes_ += change.cost();
     queue.add(std::move(change), before, of);
     bytes_ += queue.bytes() - bytes;
   }
@@ -245,11 +246,14 @@ bool index_backlog::is_whole(const key_ranges& keys, meeting& kept) {
   // One queue is whole between any two of its groups, but several may never be by chance.
   const auto is_kept = [&](const auto& one) { return kept && one.lock() == kept; };
   const auto is_lost = [this](const auto& range) { return has_lost(range); };
-  if (queues > 1 && !is_comparing_ && std::ranges::none_of(meetings_, is_kept) &&
-      std::ranges::none_of(keys.ranges(), is_lost)) {
-    kept = std::make_shared<const meeting_point>(meeting_point{keys, fetched_->applied});
-    meetings_.push_back(kept);
-  }
+  if (queues <= 1 || is_comparing_ || std::ranges::any_of(meetings_, is_kept) ||
+      std::ranges::any_of(keys.ranges(), is_lost))
+    return false;
+  const bool has_hoped_in_vain =
+      kept && (oldest->applied >= kept->at || added_bytes_ - kept->added_bytes > limits_.congested_bytes / 4);
+  if (!kept || has_hoped_in_vain)
+    kept = std::make_shared<const meeting_point>(meeting_point{keys, fetched_->applied, added_bytes_});
+  if (has_hoped_in_vain) meetings_.push_back(kept);
   return false;
 }
 

@@ -22,10 +22,12 @@ struct backlog_limits {
 /// Pure; one owner. A queue is named by the prefix of its collection, as in catalog::parts_changed_by().
 class index_backlog {
 public:
-  /// While it exists, the queues of one search stop at the same entry of the log.
+  /// While it exists, the queues of one search stop at the same entry of the log. That holds up the searches
+  /// of each of them, so a search first only notes the moment, and hopes that the backlog ends.
   struct meeting_point {
     key_ranges keys;
     index_t at;
+    std::uint64_t added_bytes = 0; ///< by then
   };
   using meeting = std::shared_ptr<const meeting_point>;
 
@@ -104,6 +106,7 @@ private:
   std::map<std::string, change_queue, std::less<>> queues_;
   std::size_t waiting_ = 0; ///< the queues that are not empty
   std::size_t bytes_ = 0;
+  std::uint64_t added_bytes_ = 0; ///< of all changes so far
   index_t begun_before_; ///< as change_queue::begun(), of all queues before the collections last changed
   lost_ranges lost_;
   std::optional<std::string> compared_last_; ///< the end of the last portion that was compared

@@ -228,6 +228,7 @@ void index_follower::receive(storage::change_batch& batch, bool keeps,
 }
 
 void index_follower::use_settings(search::catalog& index, const storage::change_batch& batch) {
+  name_turn([] { return "a change of the collections or of the model"; });
   const auto before = index.table();
   const bool has_new_model = batch.embedding.id != embedding_.id;
   if (has_new_model) use_model(index, batch.embedding);

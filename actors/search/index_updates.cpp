@@ -167,9 +167,11 @@ void index_updates::index_some(search::catalog& index, const std::string& queue)
   const auto parts = index.parts_changed_by(queue);
   const auto step =
       std::make_shared<outcome>(outcome{context_.backlog.take(queue, context_.options().step_bytes)});
-  const auto work = [step, memory = by_worker ? worker_memory_ : own_memory_](search::catalog& into) {
+  const auto work = [step, by_worker,
+                     memory = by_worker ? worker_memory_ : own_memory_](search::catalog& into) {
     auto changes = std::move(step->taken.changes);
-    if (!changes.empty())
+    // A small step must not be blamed for what else the turn of the indexer has done.
+    if (by_worker && !changes.empty())
       name_turn([first = changes.front().key, count = changes.size()] {
         return "indexing " + std::to_string(count) + " changes, the first of " + quoted_key(first);
       });

@@ -62,7 +62,8 @@ void indexer_context::merge(const std::string& name, bool is_long) {
     merging_.erase(name);
     want_merge(part, true);
   };
-  change([=, this](search::catalog&) { do_work(is_long, part, work, go_on); }, [part] { return part; });
+  change([=, this](search::catalog&) { do_work(is_long, part, work, go_on); },
+         [name] { return search::part_set{name}; });
 }
 
 void indexer_context::want_merge(const search::part_set& among, bool is_long) {

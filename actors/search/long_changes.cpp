@@ -1,18 +1,24 @@
 #include "actors/search/long_changes.hpp"
 
-#include "actors/side_worker_actor.hpp"
 #include "actors/unreadable_value.hpp"
 
 namespace troupe {
 
 namespace {
 
-side_worker_actor::behavior_type index_worker_behavior(side_worker_pointer self,
-                                                       const std::function<void()>& on_thread,
-                                                       const supervisor_actor& supervisor) {
+struct index_worker_state {
+  static inline const char* name = "index_worker";
+};
+
+side_worker_actor::behavior_type
+index_worker_behavior(side_worker_actor::stateful_pointer<index_worker_state> self,
+                      const std::function<void()>& on_thread, const supervisor_actor& supervisor) {
   on_thread();
   stop_at_unreadable_value(*self, supervisor);
-  return side_worker_behavior(self);
+  return {[](const long_job& job) {
+    job.run();
+    return long_job_done{};
+  }};
 }
 
 void call_first_of(std::deque<long_changes::callback>& waiting) {

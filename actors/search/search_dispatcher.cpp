@@ -3,7 +3,6 @@
 #include "base/deliberate_bug.hpp"
 #include "command/check_search.hpp"
 #include "command/several_searches.hpp"
-#include "search/engine/catalog_listing.hpp"
 #include "search/engine/catalog_search.hpp"
 #include "search/engine/catalog_selection.hpp"
 #include "search/engine/catalog_vectors.hpp"
@@ -159,15 +158,19 @@ void search_dispatcher::run(routed_search s) {
   if (s.listing) return queue(std::make_shared<running_search>(running_search{std::move(s)}));
   if (lacks_memory(s)) return;
   if (s.is_probe) return answer_probe(s);
-  // Choosing the model reads the engines.
-  if (!context_.worker().is_idle() && context_.index().has_lent(freshness_.parts_of(s)))
-    return context_.worker().when_idle([this, later = std::move(s)]() mutable { run(std::move(later)); });
-  auto reached = freshness_.progress_for(s);
-  if (waits_for_rebuild(s)) return pending_.add(reached.applied, std::move(s));
   const auto running = std::make_shared<running_search>(running_search{std::move(s)});
-  running->waited_for = std::move(reached);
+  running->waited_for = freshness_.progress_for(running->asked);
   running->keys_chosen_by = {follower_.access().version(), context_.index().table().version()};
-  const auto& asked = running->asked;
+  choose_models(running);
+}
+
+/// This reads the engines of the search, so it waits while the index worker has one of them.
+void search_dispatcher::choose_models(const search_ptr& running) {
+  auto& asked = running->asked;
+  if (!context_.worker().is_idle() && context_.index().has_lent(freshness_.parts_of(asked)))
+    return context_.worker().when_idle([this, running] { choose_models(running); });
+  if (!context_.progress.ready || waits_for_rebuild(asked))
+    return pending_.add(running->waited_for.applied, std::move(asked));
   for (std::size_t i = 0; i < search_count(asked.request); ++i)
     if (auto lacking = choose_model(*running, i)) {
       if (rights_for(asked)) fail(asked, failure_in(asked.request, i, *std::move(lacking)));
@@ -193,12 +196,7 @@ bool search_dispatcher::waits_for_rebuild(const routed_search& s) const {
   return false;
 }
 
-void search_dispatcher::list_collections(const routed_search& s) const {
-  if (!context_.progress.ready) return fail(s, not_yet(context_.progress));
-  if (auto why = authorize(follower_.access(), s.caller, *s.listing)) return send(s, *std::move(why));
-  const auto& rights = *follower_.access().rights_of(s.caller);
-  auto listing = search::list_collections(context_.index(), *s.listing, rights.read,
-                                          rights.has(permission::collections));
+void search_dispatcher::send_listing(const routed_search& s, collection_listing listing) const {
   for (auto& one : listing.collections)
     if (const auto& model = one.settings.model;
         model && model->nodes_make_vectors() && !worker_for(embedders_, *model))
@@ -376,30 +374,43 @@ bool search_dispatcher::may_search(running_search& s) {
   return false;
 }
 
-bool search_dispatcher::begin(const search_ptr& s, search_job job) {
-  if (is_overdue(s->asked)) return false;
-  if (s->asked.listing) {
-    list_collections(s->asked);
+bool search_dispatcher::prepare_listing(const routed_search& s, search_job& job) const {
+  if (!context_.progress.ready) {
+    fail(s, not_yet(context_.progress));
     return false;
   }
-  const auto* rights = rights_for(s->asked);
-  if (!rights || !may_search(*s)) return false;
-  const auto& request = s->asked.request;
-  if (!request.cursor.empty()) {
-    job.page = page_of(request, *rights);
-    if (!job.page) {
-      fail(s->asked,
-           failed_search(search_outcome::cursor_gone, "this cursor has expired, or belongs to another node"));
-      return false;
-    }
+  if (auto why = authorize(follower_.access(), s.caller, *s.listing)) {
+    send(s, *std::move(why));
+    return false;
   }
-  job.readable = rights->read;
-  auto then = [this, s, reader = job.reader, mistyped_of = job.mistyped_of, user = rights->user,
-               readable = request.paged ? rights->read : key_ranges{}](search_job_end& end) {
+  job.sees_all_collections = follower_.access().rights_of(s.caller)->has(permission::collections);
+  return true;
+}
+
+bool search_dispatcher::prepare_search(running_search& s, search_job& job) {
+  const auto* rights = rights_for(s.asked);
+  if (!rights || !may_search(s)) return false;
+  if (s.asked.request.cursor.empty()) return true;
+  job.page = page_of(s.asked.request, *rights);
+  if (!job.page)
+    fail(s.asked,
+         failed_search(search_outcome::cursor_gone, "this cursor has expired, or belongs to another node"));
+  return job.page != nullptr;
+}
+
+bool search_dispatcher::begin(const search_ptr& s, search_job job) {
+  auto& asked = s->asked;
+  if (is_overdue(asked) || !(asked.listing ? prepare_listing(asked, job) : prepare_search(*s, job)))
+    return false;
+  const auto& rights = *follower_.access().rights_of(asked.caller);
+  job.readable = rights.read;
+  auto then = [this, s, reader = job.reader, mistyped_of = job.mistyped_of, user = rights.user,
+               readable = asked.request.paged ? rights.read : key_ranges{}](search_job_end& end) {
     if (end.gave_up && !is_overdue(s->asked)) {
       context_.gate().repeat(reader);
       return want_tick();
     }
+    if (end.listing) send_listing(s->asked, *std::move(end.listing));
     if (end.page) send_page(s->asked, user, readable, end);
     if (mistyped_of && !end.gave_up) embed(s, *mistyped_of, std::move(end.mistyped));
     context_.gate().end(reader);

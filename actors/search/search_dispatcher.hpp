@@ -38,10 +38,11 @@ private:
   void want_tick();
 
   void run(routed_search s);
+  void choose_models(const search_ptr& running);
   void answer_probe(const routed_search& s) const;
   /// Whether it has to wait for a collection that was not indexed before, or had another model.
   bool waits_for_rebuild(const routed_search& s) const;
-  void list_collections(const routed_search& s) const;
+  void send_listing(const routed_search& s, collection_listing listing) const;
   /// Finds the model of a search, and returns why this node cannot answer it; nothing: it can, if need be
   /// after embedding the query.
   std::optional<search_result> choose_model(running_search& s, std::size_t number) const;
@@ -58,6 +59,9 @@ private:
   /// `mistyped_of` as in search_job.
   void queue(const search_ptr& s, std::optional<std::size_t> mistyped_of = {});
   bool begin(const search_ptr& s, search_job job);
+  /// Each completes the job, or returns false if the request was answered, or waits for the index again.
+  bool prepare_listing(const routed_search& s, search_job& job) const;
+  bool prepare_search(running_search& s, search_job& job);
   /// False: the search was answered, or waits for the index again.
   bool may_search(running_search& s);
   std::shared_ptr<const kept_results::entry> page_of(const search_request& request,

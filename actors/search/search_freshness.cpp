@@ -26,19 +26,15 @@ key_ranges search_freshness::keys_of(const routed_search& s) const {
 }
 
 index_progress search_freshness::progress_for(const routed_search& s) const {
-  if (!context_.progress.ready || context_.backlog.empty()) return context_.progress;
-  return context_.backlog.progress_of(keys_of(s));
+  if (!context_.progress.ready) return context_.progress;
+  return context_.backlog.empty() ? context_.backlog.fetched() : context_.backlog.progress_of(keys_of(s));
 }
 
 search::part_set search_freshness::parts_of(const routed_search& s) const {
   const auto* rights = access_.rights_of(s.caller);
   if (rights == nullptr) return {}; // It will be refused.
   const auto& index = context_.index();
-  if (s.listing) {
-    // The indexer answers it by itself, so only the index worker can be in its way.
-    auto listed = parts_listed_by(index, *s.listing);
-    return index.has_lent(listed) ? listed : search::part_set{};
-  }
+  if (s.listing) return parts_listed_by(index, *s.listing);
   auto parts = parts_read_by(index, s.request, rights->read);
   for (const auto& other : s.request.further)
     parts.add(parts_read_by(index, other, rights->read));

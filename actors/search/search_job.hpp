@@ -38,14 +38,16 @@ struct search_job {
   /// Nothing is searched: the mistyped words of the search with this number are wanted, before it is
   /// embedded.
   std::optional<std::size_t> mistyped_of = {};
+  bool sees_all_collections = false; ///< for a listing
 };
 
-/// The worker sends a result to the client's sink itself, unless it needs a cursor.
+/// The worker sends a result to the client's sink itself, unless it needs a cursor or is a listing.
 struct search_job_end {
   bool gave_up = false;
   std::optional<search_result> page = {};
   std::vector<search_hit> all_hits = {}; ///< after a first page, to be kept
   std::vector<search::mistyped_word> mistyped = {};
+  std::optional<collection_listing> listing = {};
 };
 
 /// Runs the searches of a job. `all_hits` gets those of a paged one. `now` measures search_result::took_us.

@@ -2,6 +2,7 @@
 
 #include "actors/unreadable_value.hpp"
 #include "command/several_searches.hpp"
+#include "search/engine/catalog_listing.hpp"
 #include "search/engine/catalog_search.hpp"
 
 namespace troupe {
@@ -13,6 +14,11 @@ search_job_end run_job(search_worker_pointer self, const indexer_options& option
   auto& s = self->state;
   const auto& asked = job.search->asked;
   search_job_end end;
+  if (asked.listing) {
+    end.listing = list_collections(*job.index, *asked.listing, job.readable, job.sees_all_collections,
+                                   s.space.pacing());
+    return end;
+  }
   if (job.mistyped_of) {
     end.mistyped =
         mistyped_words(*job.index, search_at(asked.request, *job.mistyped_of), &job.readable, &s.space);

@@ -67,22 +67,32 @@ collection_status status_of(const catalog& from, const collection& wanted, const
   return out;
 }
 
+/// `is_whole`: the caller may read all its keys, so they were not counted one by one.
+std::size_t work_of(const collection_status& listed, bool is_whole) {
+  constexpr std::size_t of_collection = 5'000;
+  constexpr std::size_t of_fields = 100'000;
+  return of_collection + (listed.filter_fields ? of_fields : 0) + 4 * charge_of(listed.settings) +
+         (is_whole ? 0 : 25 * listed.documents);
+}
+
 } // namespace
 
 part_set parts_listed_by(const catalog& from, const collections_request& asked) {
   if (asked.name.empty()) return part_set::all();
   const auto* named = from.table().named(asked.name);
-  return named != nullptr ? from.parts_changed_by(named->settings.prefix) : part_set{};
+  // Some part has to be named, or the collections could change meanwhile.
+  return named != nullptr ? from.parts_changed_by(named->settings.prefix) : part_set{from.rest().name()};
 }
 
 collection_listing list_collections(const catalog& from, const collections_request& asked,
-                                    const key_ranges& readable, bool sees_all) {
+                                    const key_ranges& readable, bool sees_all, pace pacing) {
   collection_listing out;
   for (const auto& row : from.table().rows()) {
     if ((!asked.name.empty() && asked.name != row->name) ||
         (!sees_all && readable.with_prefix(row->settings.prefix).empty()))
       continue;
     auto& status = out.collections.emplace_back(status_of(from, *row, readable, asked.filter_fields));
+    pacing.spend(work_of(status, covers_prefix(readable, row->settings.prefix)));
     // Somebody who writes these settings back has to know.
     if (keep_readable_keys(status.settings.rules, readable) && sees_all)
       status.warnings.emplace_back("rules: the keys that you may not read are not shown");

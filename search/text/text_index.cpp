@@ -221,6 +221,7 @@ std::uint64_t text_index::terms() const {
 std::uint64_t text_index::memory_bytes() const {
   return sizeof(impl) + impl_->index.memory_bytes() + capacity_bytes(impl_->tokens);
 }
+
 void text_index::use_analyzer(std::shared_ptr<analyzer> words) {
   impl_->words = std::move(words);
 }

@@ -72,10 +72,40 @@ TEST_F(index_backlog_test, no_search_sees_half_of_a_transaction) {
   EXPECT_TRUE(is_whole({"a/", "b/"}));
 }
 
-TEST_F(index_backlog_test, steady_writes_do_not_starve_a_search_of_several_collections) {
-  fetch({"a/1", "b/1"});
+TEST_F(index_backlog_test, a_search_of_several_collections_stops_none_of_them_for_one_bulk) {
+  fetch_many("a/", 50);
+  index("a/", 1);
+  for (int writes = 0; writes < 2; ++writes) {
+    ASSERT_FALSE(is_whole({""}));
+    fetch({"b/1"});
+    EXPECT_EQ(index("b/"), 1U);
+  }
   index("a/");
+  EXPECT_TRUE(is_whole({""}));
+}
+
+TEST_F(index_backlog_test, further_bulks_do_not_starve_a_search_of_several_collections) {
+  fetch_many("a/", 20);
+  fetch({"b/1"});
+  index("b/");
+  index("a/", 1);
   ASSERT_FALSE(is_whole({""}));
+  fetch_many("a/", 20);
+  ASSERT_FALSE(is_whole({""}));
+  fetch_many("a/", 20);
+  fetch({"b/1"});
+  EXPECT_EQ(index("b/"), 0U);
+  EXPECT_EQ(index("a/") + index("a/") + index("a/"), 39U);
+  EXPECT_TRUE(is_whole({""}));
+}
+
+TEST_F(index_backlog_test, steady_writes_do_not_starve_a_search_of_several_collections) {
+  for (int round = 0; round < 2; ++round) {
+    index("b/");
+    fetch({"a/1", "b/1"});
+    index("a/");
+    ASSERT_FALSE(is_whole({""}));
+  }
   fetch({"a/1", "b/1"});
   EXPECT_EQ(index("a/"), 0U) << "it waits where the other queue will meet it";
   index("b/");

@@ -33,11 +33,11 @@ protected:
     raft.tell(storage, apply_batch{{entry_of(++last, encode_command(c))}});
     copy.apply(c);
   }
-  void import_records() {
+  void import_records(const std::string& prefix = "big/") {
     transaction bulk;
-    bulk.success.emplace_back(delete_operation{"big/gone"});
+    bulk.success.emplace_back(delete_operation{prefix + "gone"});
     for (std::size_t i = 0; i < imported; ++i)
-      bulk.success.push_back(storage::testing::put_of("big/" + std::to_string(i), "word", media_type::text));
+      bulk.success.push_back(storage::testing::put_of(prefix + std::to_string(i), "word", media_type::text));
     apply(command_of(std::move(bulk)));
   }
   /// Runs the actors until the search is answered, and counts their turns.
@@ -147,7 +147,7 @@ protected:
     return std::get<Body>(sink.last<answer_batch>().answers.at(0).body);
   }
 
-  static constexpr std::string_view worker = "side_worker";
+  static constexpr std::string_view worker = "index_worker";
 };
 
 TEST_F(busy_index_worker, holds_up_neither_the_changes_nor_the_searches_of_another_collection) {
@@ -192,25 +192,60 @@ TEST_F(busy_index_worker, delays_the_report_of_the_sizes_until_its_step_is_count
   EXPECT_EQ(raft.last<search_report>().status.documents, 3U);
 }
 
-TEST_F(busy_index_worker, a_search_whose_permissions_grow_at_the_gate_waits_for_its_further_keys_too) {
+TEST_F(busy_index_worker, leaves_the_revision_that_another_collection_reports_as_it_is) {
+  s.run();
+  // The indexer fetches the first of these by itself, and then the other two together.
+  apply(putting_text("small/2", "word"));
+  apply(putting_text("big/larger", "word" + std::string(3'000, ' ')));
+  apply(putting_text("small/3", "word"));
+  s.run_without({worker, "indexer"});
+  s.run_without({worker});
+  ASSERT_TRUE(ask(search_of("small")));
+  EXPECT_EQ(last_answer().indexed_revision, copy.m.revision());
+}
+
+/// A user may read one collection, and is then allowed to read the other, whose import is not indexed yet.
+class growing_permissions : public busy_index_worker {
+protected:
+  growing_permissions() {
+    change({access_role{"reader", {}, {}}});
+    change({put_user{"user", std::vector<std::string>{"reader"}}});
+    change({add_token{token, "user", "t", 0, 100}});
+    change({reset_administrator{{token_hash{{5, 6, 7, 8}}, "admin", "t", 0, 100}}});
+    of_user.caller = token.id();
+  }
+  void change(const access_change& what) {
+    ASSERT_EQ(access.apply(what, index_t{++changes}), outcome::applied);
+  }
+  void allow(std::vector<std::string> prefixes) {
+    change({access_role{"reader", std::move(prefixes), {}}});
+    raft.tell(indexer, search_batch{{}, {}, access});
+  }
+
   const token_hash token{{1, 2, 3, 4}};
   storage::access_table access;
   std::uint64_t changes = 0;
-  const auto change = [&](const access_change& what) {
-    ASSERT_EQ(access.apply(what, index_t{++changes}), outcome::applied);
-  };
-  change({access_role{"reader", {"small/"}, {}}});
-  change({put_user{"user", std::vector<std::string>{"reader"}}});
-  change({add_token{token, "user", "t", 0, 100}});
-  change({reset_administrator{{token_hash{{5, 6, 7, 8}}, "admin", "t", 0, 100}}});
-  import_records();
-  auto one = search_of("");
-  one.caller = token.id();
+  routed_search of_user = search_of("");
+};
+
+TEST_F(growing_permissions, a_search_at_the_gate_waits_for_its_further_keys_too) {
+  allow({"small/"});
+  import_records("big/");
   // The first two take both threads.
-  raft.tell(indexer, search_batch{index_t{last}, {one, one, one}, access});
+  raft.tell(indexer, search_batch{index_t{last}, {of_user, of_user, of_user}});
   s.run_without({worker, "search_worker"});
-  change({access_role{"reader", {"big/", "small/"}, {}}});
-  raft.tell(indexer, search_batch{{}, {}, access});
+  allow({"big/", "small/"});
+  s.run_without({worker});
+  s.run();
+  EXPECT_EQ(last_answer().total, imported + 2);
+}
+
+TEST_F(growing_permissions, a_search_that_waits_for_the_index_worker_waits_for_its_further_keys_too) {
+  allow({"big/"});
+  import_records("small/");
+  s.run_without({worker});
+  EXPECT_FALSE(ask(of_user));
+  allow({"big/", "small/"});
   s.run_without({worker});
   s.run();
   EXPECT_EQ(last_answer().total, imported + 2);

@@ -17,6 +17,7 @@ public:
 
     /// Whether all its keys begin with the prefix.
     bool has_prefix(std::string_view prefix) const;
+    bool is_one_key() const { return end == start + '\0'; }
     friend bool operator==(const range&, const range&) = default;
   };
 

@@ -307,7 +307,7 @@ result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders,
   }
   for (auto& m : best.members().members)
     if (!given(m)) plan.lost.push_back(m.id);
-  if (plan.voters_found > plan.voters / 2 && !for_backup)
+  if (plan.has_majority() && !for_backup)
     return error{errc::invalid_argument,
                  "these are " + std::to_string(plan.voters_found) + " of " + std::to_string(plan.voters) +
                      " voters, a majority: nothing is lost. Start these nodes, they elect a leader"};

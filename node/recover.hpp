@@ -68,6 +68,8 @@ struct recovery_plan {
   std::size_t voters_found = 0;
   std::vector<node_id> lost; ///< members whose folders were not given
   bool has_all_logs = false; ///< The whole log of every voter was given.
+
+  bool has_majority() const { return voters_found > voters / 2; }
 };
 
 /// errc::invalid_argument, with an explanation, when the folders belong to different clusters, when two

@@ -91,14 +91,30 @@ result<void> check_distinct(const std::vector<std::string>& folders) {
   return {};
 }
 
+/// Returns the directory that the path lies in, also by a symbolic link; null if it lies in none of them.
+const std::string* folder_around(const std::string& path, const std::vector<std::string>& folders) {
+  const auto resolved = [](const std::string& name) {
+    std::error_code unreadable;
+    const auto real = std::filesystem::weakly_canonical(absolute(name), unreadable);
+    return unreadable ? absolute(name) : real.string();
+  };
+  for (const auto& folder : folders)
+    if (!path.empty() && resolved(path).starts_with(resolved(folder) + "/")) return &folder;
+  return nullptr;
+}
+
 /// Refuses a backup that would not go where its name seems to say, or into a directory that is to stay as it
-/// is.
-result<void> check_backup_path(const arguments& given) {
+/// is. A new directory may go there, because a node may have no other volume.
+result<void> check_outputs(const arguments& given) {
   if (given.backup == "-")
     return error{errc::invalid_argument, "--backup cannot write to standard output; name a file"};
-  for (const auto& folder : given.folders)
-    if (!given.backup.empty() && absolute(given.backup).starts_with(absolute(folder) + "/"))
-      return error{errc::invalid_argument, "--backup has to be outside of the data directory " + folder};
+  if (const auto* around = folder_around(given.backup, given.folders))
+    return error{errc::invalid_argument, "--backup has to be outside of the data directory " + *around};
+  if (const auto* around = folder_around(given.output, given.folders))
+    std::fprintf(stderr,
+                 "troupe recover: warning: --new-dir is inside of the data directory %s. Move it out before "
+                 "that directory is deleted, or a node is started with it\n",
+                 around->c_str());
   return {};
 }
 
@@ -128,7 +144,7 @@ int save_backup(const surveyed_folder& from, const arguments& given) {
 
 int run(const arguments& given) {
   if (auto distinct = check_distinct(given.folders); !distinct) return report(distinct.error());
-  if (auto apart = check_backup_path(given); !apart) return report(apart.error());
+  if (auto apart = check_outputs(given); !apart) return report(apart.error());
   auto& files = real_file_system();
   std::vector<surveyed_folder> folders;
   for (auto& path : given.folders) {

@@ -35,9 +35,11 @@ result<std::vector<storage::key_change>> wanted_items_of(const surveyed_folder& 
   const auto data = open_for_reading(damaged);
   if (!data) return data.error();
   std::vector<storage::key_change> items;
-  for (const auto* keys : {&damaged.losses.keys, &damaged.losses.vectors, &damaged.losses.read_in_vain})
-    for (const auto& key : *keys)
-      if (auto item = data->state->current(key); item.exists) items.push_back(std::move(item));
+  auto keys = damaged.losses.read_in_vain;
+  keys.insert(damaged.losses.keys.begin(), damaged.losses.keys.end());
+  keys.insert(damaged.losses.vectors.begin(), damaged.losses.vectors.end());
+  for (const auto& key : keys)
+    if (auto item = data->state->current(key); item.exists) items.push_back(std::move(item));
   return items;
 }
 

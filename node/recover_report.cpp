@@ -31,7 +31,7 @@ void show_keys_of(const value_losses& losses) {
     std::printf("  NO VECTOR %s\n", key_on_one_line(key).c_str());
   for (const auto& keys : losses.uncertain.ranges())
     std::printf("  UNCERTAIN %s\n",
-                (keys.end == keys.start + '\0' ? key_on_one_line(keys.start) : range_text(keys)).c_str());
+                (keys.is_one_key() ? key_on_one_line(keys.start) : range_text(keys)).c_str());
 }
 
 void show_losses(const value_losses& losses) {
@@ -101,7 +101,7 @@ void show(const recovery_plan& plan, const surveyed_folder& best, bool copied) {
     show_keys_of(best.losses);
   }
   show_effect_of(best);
-  if (plan.has_all_logs || plan.voters_found > plan.voters / 2) return;
+  if (plan.has_all_logs || plan.has_majority()) return;
   std::printf(
       "WRITES MAY BE LOST: what was acknowledged by the lost nodes alone is in none of these logs, and\n"
       "nobody can tell what that was. Writes whose answer was an error or never came may appear.\n");

@@ -64,7 +64,7 @@ void value_salvage::note_guess(const entry& e) {
   each_part_of(e, [this](const auto& part) {
     const auto f = part.footprint();
     const std::string start{f.keys.start};
-    if (f.reads && !f.keys.is_range) read_in_vain_.insert(start);
+    if (f.reads && !f.keys.is_range) losses_.read_in_vain.insert(start);
     if (f.writes != write_kind::none)
       written_by_guesses_.push_back({start, f.keys.is_range ? std::string{f.keys.end} : start + '\0'});
   });
@@ -73,9 +73,8 @@ void value_salvage::note_guess(const entry& e) {
 result<value_losses> value_salvage::finish() {
   values_.suggest({});
   find_losses();
-  losses_.read_in_vain.assign(read_in_vain_.begin(), read_in_vain_.end());
   std::erase_if(written_by_guesses_, [this](const key_ranges::range& keys) {
-    return keys.end == keys.start + '\0' && std::ranges::binary_search(losses_.keys, keys.start);
+    return keys.is_one_key() && std::ranges::binary_search(losses_.keys, keys.start);
   });
   losses_.uncertain = key_ranges::union_of(std::move(written_by_guesses_));
   if (auto checked = check_history(); !checked) return checked.error();

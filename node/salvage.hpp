@@ -22,8 +22,8 @@ struct value_losses {
   index_t stops_at;
   /// This is the first log entry that was applied with a stand-in, and so may have had another outcome.
   index_t first_guessed;
-  /// Such entries may have read the lost values of these keys. They ascend.
-  std::vector<std::string> read_in_vain;
+  /// Such entries may have read the lost values of these keys.
+  std::set<std::string> read_in_vain;
   /// Such entries may have written these keys, which are not lost.
   key_ranges uncertain;
 
@@ -50,7 +50,6 @@ private:
   storage::state_machine& state_;
   salvaged_values& values_;
   value_losses losses_;
-  std::set<std::string> read_in_vain_;
   std::vector<key_ranges::range> written_by_guesses_;
 };
 

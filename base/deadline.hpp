@@ -30,6 +30,7 @@ public:
   std::int64_t end_ms(std::int64_t now_ms) const { return (counts_ ? since_ms_ : now_ms) + after_ms_; }
   /// How long it has counted at `now_ms`.
   std::int64_t elapsed_ms(std::int64_t now_ms) const { return counts_ ? now_ms - since_ms_ : 0; }
+  bool is_half_over(std::int64_t now_ms) const { return 2 * elapsed_ms(now_ms) >= after_ms_; }
 
 private:
   std::int64_t since_ms_ = 0; ///< the last tick before it was made, and then the first one after that

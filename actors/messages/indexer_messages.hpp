@@ -29,6 +29,7 @@ struct routed_search {
   caller_id caller = anonymous_caller;
   std::optional<collections_request> listing = {}; ///< answered in place of `request`, and as fresh
   bool is_probe = false;      ///< It only asks whether this node is ready, and so waits for no backlog.
+  bool may_lag = false;       ///< After half of its time, this probe no longer waits for its read index.
   bool lacks_vectors = false; ///< it has waited for them in vain, and falls back to words
 };
 

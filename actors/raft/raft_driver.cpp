@@ -208,6 +208,7 @@ void raft_driver::handle(applied_notice& notice) {
   // Here and not only in maintain(): a node that is killed again and again may run for less than a second.
   upgrade_.advance();
   writes_.applied(notice.results);
+  reads_.applied();
 }
 
 void raft_driver::handle(const tick& t) {

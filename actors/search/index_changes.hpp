@@ -10,7 +10,7 @@ namespace troupe {
 
 struct index_changes {
   search::catalog& index;
-  index_memory& memory;
+  indexing_meter& memory;
   search::catalog_loader* loader = nullptr; ///< Not null: it has `index`, and is told of every value.
 
   /// Takes the values. False: the memory has run out midway.

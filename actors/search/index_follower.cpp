@@ -146,7 +146,7 @@ void index_follower::pull_items(std::uint64_t view) {
   ask<read_view_items>(read_view_items_pull{view}, caf::duration{storage_timeout},
                        [this, view](search::catalog& index, read_view_items& arrived) {
                          if (!arrived.ok) return fail(); // the read view has expired
-                         const bool fits = index_changes{index, memory_, loader()}.put_all(arrived.items);
+                         const bool fits = index_changes{index, meter_, loader()}.put_all(arrived.items);
                          if (fits && !arrived.done) return pull_items(view);
                          context_.self()->send(storage_, close_read_view{view});
                          fits ? end_scan() : give_up_indexes();
@@ -214,7 +214,7 @@ void index_follower::receive(storage::change_batch& batch, bool keeps,
   if (deliberately(bug::search_sees_half_a_batch)) {
     auto half = batch.items;
     half.resize(half.size() / 2);
-    index_changes{const_cast<search::catalog&>(context_.index()), memory_}.put_all(half);
+    index_changes{const_cast<search::catalog&>(context_.index()), meter_}.put_all(half);
   }
   if (batch.embedding.id == embedding_.id &&
       batch.collections.version() == context_.index().table().version() && batch.dropped.empty())

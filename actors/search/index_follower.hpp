@@ -121,6 +121,7 @@ private:
   storage_actor storage_;
   std::function<void()> advanced_;
   index_memory memory_;
+  indexing_meter meter_{options_.memory};
   index_updates updates_;
 
   phase phase_;

@@ -12,6 +12,29 @@
 
 namespace troupe {
 
+inline bool has_room_for_indexes(node_memory& memory, std::uint64_t further_bytes) {
+  return !memory.snapshot_needs_room && memory.fits(further_bytes);
+}
+
+/// Measures the memory now and then while values are indexed. Each thread that indexes has its own.
+class indexing_meter {
+public:
+  explicit indexing_meter(std::shared_ptr<node_memory> memory) : memory_(std::move(memory)) {}
+
+  /// Call it before indexing so many bytes. Returns false if the indexes have to go.
+  bool may_index(std::uint64_t bytes) {
+    constexpr std::uint64_t bytes_between_measurements = 64 << 10;
+    unmeasured_ += bytes;
+    if (unmeasured_ < bytes_between_measurements) return true;
+    unmeasured_ = 0;
+    return has_room_for_indexes(*memory_, bytes);
+  }
+
+private:
+  std::shared_ptr<node_memory> memory_;
+  std::uint64_t unmeasured_ = 0;
+};
+
 class index_memory {
 public:
   /// What decides the size of the indexes, besides the values.
@@ -24,16 +47,8 @@ public:
 
   explicit index_memory(std::shared_ptr<node_memory> memory) : memory_(std::move(memory)) {}
 
-  /// Call before indexing so many bytes. Measures now and then; false: the indexes have to go.
-  bool may_index(std::uint64_t bytes) {
-    constexpr std::uint64_t bytes_between_measurements = 64 << 10;
-    unmeasured_ += bytes;
-    if (unmeasured_ < bytes_between_measurements) return true;
-    unmeasured_ = 0;
-    return may_grow(bytes);
-  }
-  /// Always measures.
-  bool may_grow(std::uint64_t bytes = 0) { return !memory_->snapshot_needs_room && memory_->fits(bytes); }
+  /// Measures whether the indexes may stay.
+  bool may_grow() { return has_room_for_indexes(*memory_, 0); }
 
   /// The indexes are given up. `were_new`: they were being built from nothing, so they do not fit at all.
   /// Otherwise a second attempt may succeed: old indexes keep deleted words, and a changed collection has
@@ -69,7 +84,6 @@ private:
   };
 
   std::shared_ptr<node_memory> memory_;
-  std::uint64_t unmeasured_ = 0;
   std::optional<shortage> shortage_;
 };
 

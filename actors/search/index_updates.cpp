@@ -24,8 +24,8 @@ backlog_limits limits_of(const indexer_options& options) {
 } // namespace
 
 index_updates::index_updates(indexer_context& context, handlers on)
-    : context_(context), own_memory_(std::make_shared<index_memory>(context.options().memory)),
-      worker_memory_(std::make_shared<index_memory>(context.options().memory)), on_(std::move(on)) {}
+    : context_(context), own_meter_(std::make_shared<indexing_meter>(context.options().memory)),
+      worker_meter_(std::make_shared<indexing_meter>(context.options().memory)), on_(std::move(on)) {}
 
 void index_updates::reset(index_progress reached) {
   const auto& options = context_.options();
@@ -168,7 +168,7 @@ void index_updates::index_some(search::catalog& index, const std::string& queue)
   const auto step =
       std::make_shared<outcome>(outcome{context_.backlog.take(queue, context_.options().step_bytes)});
   const auto work = [step, by_worker,
-                     memory = by_worker ? worker_memory_ : own_memory_](search::catalog& into) {
+                     memory = by_worker ? worker_meter_ : own_meter_](search::catalog& into) {
     auto changes = std::move(step->taken.changes);
     // A small step must not be blamed for what else the turn of the indexer has done.
     if (by_worker && !changes.empty())

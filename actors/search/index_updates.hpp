@@ -65,9 +65,8 @@ private:
   void report_congestion();
 
   indexer_context& context_;
-  /// Each of the two threads that index counts its own bytes between two measurements.
-  std::shared_ptr<index_memory> own_memory_;
-  std::shared_ptr<index_memory> worker_memory_;
+  std::shared_ptr<indexing_meter> own_meter_;
+  std::shared_ptr<indexing_meter> worker_meter_;
   handlers on_;
   std::uint64_t resets_ = 0;
   std::set<std::string> stepping_; ///< These queues have a step on its way.

@@ -44,9 +44,19 @@ std::vector<routed_search> pending_searches::overdue(std::int64_t now_ms) {
   std::erase_if(waiting_, [&](waiting& w) {
     bool over = w.search.due.passed(now_ms);
     if (w.vectors_wanted && may_fall_back(w.search.request) && can_do_without_vectors(w.search.request))
-      w.search.lacks_vectors = w.search.due.elapsed_ms(now_ms) >= w.search.due.end_ms(now_ms) - now_ms;
+      w.search.lacks_vectors = w.search.due.is_half_over(now_ms);
     if (over) out.push_back(std::move(w.search));
     return over;
+  });
+  return out;
+}
+
+std::vector<routed_search> pending_searches::lagging_probes(std::int64_t now_ms) {
+  std::vector<routed_search> out;
+  std::erase_if(waiting_, [&](waiting& w) {
+    const bool has_waited = w.search.may_lag && w.search.due.is_half_over(now_ms);
+    if (has_waited) out.push_back(std::move(w.search));
+    return has_waited;
   });
   return out;
 }

@@ -33,6 +33,8 @@ public:
   /// Removes and returns the searches whose deadline has passed. After half of their time, those that may
   /// fall back to words stop waiting for vectors.
   std::vector<routed_search> overdue(std::int64_t now_ms);
+  /// Removes and returns the probes that may lag, if half of their time is over. Call it after overdue().
+  std::vector<routed_search> lagging_probes(std::int64_t now_ms);
 
 private:
   struct waiting {

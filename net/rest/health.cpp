@@ -67,9 +67,9 @@ parsed<http_call> get_health(route_request& request) {
   return json_response(200, "{\"status\":\"ok\"}");
 }
 
-/// A node is ready when a linearizable read succeeds: a majority follows a leader, and this node has applied
-/// what is committed. A node with a text index runs a search instead, which waits until the index has caught
-/// up. The key and the query do not matter.
+/// A node is ready when a majority follows a leader, and this node keeps up with what is committed
+/// (actors/raft/requests/readiness_probes.hpp). The probe has the form of a linearizable read, or of a search
+/// if the text index has to be built too. The key and the query do not matter.
 parsed<http_call> get_ready(route_request& request) {
   if (auto valid = check_parameters(request.target, {"for"}); !valid) return std::move(valid).response();
   const auto part = request.target.parameter("for");

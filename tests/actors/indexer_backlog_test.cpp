@@ -113,6 +113,26 @@ TEST_F(indexer_backlog, a_listing_counts_no_half_of_a_transaction) {
   EXPECT_EQ(listing.collections.at(0).documents, imported);
 }
 
+TEST_F(indexer_backlog, a_probe_that_may_lag_waits_for_the_log_only_for_half_of_its_time) {
+  start({});
+  routed_search strict{sink.as<answer_sink_actor>(), 1, words("word"), {1'000, 1'000}};
+  strict.is_probe = true;
+  auto lenient = strict;
+  lenient.may_lag = true;
+  raft.tell(indexer, search_batch{index_t{last + 1}, {strict, lenient}});
+  const auto answers_at = [&](std::int64_t ms) {
+    raft.tell(indexer, at_ms(ms));
+    s.run();
+    std::vector<search_outcome> codes;
+    for (const auto& batch : sink.take<answer_batch>())
+      codes.push_back(std::get<search_result>(batch.answers.at(0).body).code);
+    return codes;
+  };
+  EXPECT_TRUE(answers_at(1'100).empty());
+  EXPECT_EQ(answers_at(1'600), std::vector{search_outcome::ok});
+  EXPECT_EQ(answers_at(2'100), std::vector{search_outcome::not_yet});
+}
+
 TEST_F(indexer_backlog, after_an_overflow_the_index_catches_up_and_is_not_discarded) {
   start({.bytes_max = 40'000});
   expect_that_only_its_own_collection_waits_for_an_import();

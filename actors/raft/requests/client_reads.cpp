@@ -49,6 +49,14 @@ struct charged_transaction {
 
 } // namespace
 
+void client_reads::batch::take_all(batch& from) {
+  append(queries, std::move(from.queries));
+  append(searches, std::move(from.searches));
+  append(backups, std::move(from.backups));
+  append(watches, std::move(from.watches));
+  append(probes, std::move(from.probes));
+}
+
 /// A single voter commits its whole log with its first entry, unless there is no space for that.
 index_t client_reads::replay_end() const {
   return ctx_.log.disk_full && !ctx_.log.room ? ctx_.replay.committed : ctx_.replay.expected;
@@ -71,7 +79,7 @@ void client_reads::accept(const request& r, const read_request& q, const answer_
     ctx_.answers.refuse(caller, r.id, overloaded());
   } else {
     ++queries_;
-    accepted_.queries.push_back(std::move(routed));
+    (r.from.readiness_probe ? accepted_.probes : accepted_.queries).push_back(std::move(routed));
   }
 }
 
@@ -156,6 +164,10 @@ void client_reads::submit() {
 void client_reads::pass_on(index_t index, batch ready) {
   if (!ready.queries.empty())
     ctx_.out.send(query_batch{index, std::move(ready.queries), ctx_.core ? ctx_.core->log_time_ms() : 0});
+  for (const auto& probe : ready.probes)
+    probes_.add(index, probe);
+  for (auto& search : ready.searches)
+    search.may_lag = search.is_probe && probes_.keeps_up();
   // The indexes replay the log later than the key space.
   if (!ready.searches.empty())
     ctx_.out.send(search_batch{std::max(index, replay_end()), std::move(ready.searches), ctx_.facts.access});
@@ -191,13 +203,11 @@ void client_reads::index_known(const raft::read_ready& ready) {
       continue;
     }
     auto& reads = std::get<batch>(found.mapped());
-    queries_ -= reads.queries.size() + reads.backups.size() + reads.watches.size();
+    queries_ -= reads.reads();
     searches_ -= reads.searches.size();
-    append(all.queries, std::move(reads.queries));
-    append(all.searches, std::move(reads.searches));
-    append(all.backups, std::move(reads.backups));
-    append(all.watches, std::move(reads.watches));
+    all.take_all(reads);
   }
+  probes_.note_read_index(ready.index);
   pass_on(ready.index, std::move(all));
 }
 
@@ -206,14 +216,11 @@ void client_reads::wait_again(std::uint64_t id) {
   auto found = waiting_.extract(id);
   if (!found) return;
   if (auto* done = std::get_if<leadership_check>(&found.mapped())) return (*done)(std::nullopt);
-  auto& failed = std::get<batch>(found.mapped());
-  append(accepted_.queries, std::move(failed.queries));
-  append(accepted_.searches, std::move(failed.searches));
-  append(accepted_.backups, std::move(failed.backups));
-  append(accepted_.watches, std::move(failed.watches));
+  accepted_.take_all(std::get<batch>(found.mapped()));
 }
 
 void client_reads::refuse_overdue() {
+  probes_.advance();
   const auto refuse_stale = [this](auto& q) {
     if (!q.due.passed(ctx_.now_ms)) return false;
     ctx_.answers.refuse(q.sink, q.id,
@@ -251,7 +258,7 @@ void client_reads::refuse_overdue(batch& from) {
       return true;
     });
   };
-  queries_ -= refuse(from.queries) + refuse(from.backups) + refuse(from.watches);
+  queries_ -= refuse(from.queries) + refuse(from.backups) + refuse(from.watches) + refuse(from.probes);
   searches_ -= refuse(from.searches);
 }
 

@@ -5,6 +5,7 @@
 // reads or the check that wait for it.
 
 #include "actors/raft/raft_context.hpp"
+#include "actors/raft/requests/readiness_probes.hpp"
 
 #include <atomic>
 #include <functional>
@@ -18,7 +19,7 @@ namespace troupe {
 
 class client_reads {
 public:
-  explicit client_reads(raft_context& ctx) : ctx_(ctx) {}
+  explicit client_reads(raft_context& ctx) : ctx_(ctx), probes_(ctx) {}
 
   /// Keeps the read for the next submit(), or refuses it if `options.reads_max` linearizable reads are
   /// waiting.
@@ -48,6 +49,8 @@ public:
 
   /// Handles output::reads and output::reads_failed.
   void process(const raft::output& out);
+  /// Call it when entries have been applied.
+  void applied() { probes_.advance(); }
   /// Refuses the reads and searches whose deadline has passed.
   void refuse_overdue();
   /// To be called several times a second, with refuse_watches(). Ends the waiting watches when there has been
@@ -65,7 +68,12 @@ private:
     std::vector<routed_search> searches;
     std::vector<waiting_backup> backups;
     std::vector<routed_watch> watches;
-    bool empty() const { return queries.empty() && searches.empty() && backups.empty() && watches.empty(); }
+    std::vector<routed_query> probes;
+
+    /// Returns how many of them count against `options.reads_max`.
+    std::size_t reads() const { return queries.size() + backups.size() + watches.size() + probes.size(); }
+    bool empty() const { return reads() == 0 && searches.empty(); }
+    void take_all(batch& from);
   };
   using waiting = std::variant<batch, leadership_check>;
 
@@ -79,6 +87,7 @@ private:
   void refuse_overdue(batch& from);
 
   raft_context& ctx_;
+  readiness_probes probes_;
   batch stale_;                              ///< accepted since the last submit(), or during the replay
   batch accepted_;                           ///< linearizable ones without a ReadIndex request
   std::map<std::uint64_t, waiting> waiting_; ///< by the id of the ReadIndex request

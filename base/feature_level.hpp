@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 23;
+inline constexpr feature_level feature_level_newest = 24;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -73,6 +73,8 @@ inline constexpr feature_level collection_models = 22;
 inline constexpr feature_level retrieval = 22; ///< passages, vectors of hits, `like`, `keys`, `ef`
 /// Clients ask for strict changes by filter, and say that they have left out the prefix of a collection.
 inline constexpr feature_level guarded_changes = 23;
+/// Voters tell their peers while committed entries wait to be applied.
+inline constexpr feature_level apply_backlogs = 24;
 
 } // namespace levels
 

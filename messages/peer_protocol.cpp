@@ -155,6 +155,10 @@ void serialize(Archive& ar, flush_done& v, unsigned) {
   ar& v.revision;
   ar& v.problem;
 }
+template <class Archive>
+void serialize(Archive& ar, apply_backlog& v, unsigned) {
+  ar& v.exists;
+}
 
 namespace {
 

@@ -221,11 +221,17 @@ struct flush_done {
   std::string problem; ///< empty: the archive reaches `revision`
 };
 
+/// A voter sends this when committed entries begin to wait for it, and when they no longer do. It is sent
+/// between nodes that know feature level 24.
+struct apply_backlog {
+  bool exists = false;
+};
+
 using peer_message =
     std::variant<raft::message, forward_proposals, forward_refusal, forward_transfer, peer_health,
                  forward_member, member_answer, forward_renewal, renewal_counted, lease_times_request,
                  lease_times_answer, backup_progress, forward_verify, hash_order, hash_answer,
-                 comparison_done, replica_report, forward_flush, flush_done>;
+                 comparison_done, replica_report, forward_flush, flush_done, apply_backlog>;
 
 /// Encodes a batch at a feature level that the receiver must know. The first byte is the level.
 std::string encode_peer_messages(const std::vector<peer_message>& batch,

@@ -129,6 +129,7 @@ struct raft_driver::peer_dispatch {
   void operator()(const hash_answer& hashed) const { to.replicas_.peer_hashed(in.from, hashed); }
   void operator()(const comparison_done& done) const { to.replicas_.finished(done); }
   void operator()(const replica_report& report) const { to.replicas_.peer_reported(in.from, report); }
+  void operator()(const apply_backlog& report) const { to.writes_.peer_reported(in.from, report); }
   void operator()(const peer_health& health) const {
     to.memory_.peer_reported(in.from, health);
     to.disk_.peer_reported(in.from, health.disk_full);
@@ -174,6 +175,7 @@ void raft_driver::handle(const peer_state& p) {
   }
   ctx_.peers.disconnect(p.peer, !ctx_.core || ctx_.core->members().find(p.peer));
   disk_.peer_lost(p.peer);
+  writes_.backlogs().peer_lost(p.peer);
   ctx_.memory.peer_lost(p.peer);
   if (is_leader) {
     writes_.leader_lost();

@@ -75,6 +75,7 @@ void raft_driver::carry_out(raft::output& out) {
     snapshots_.log_grew(out.apply);
     backups_.committed(out.apply);
     committed_.applying(out.apply.back());
+    writes_.backlogs().applying(out.apply.back().index);
     leases_.renewals.applying(out.apply);
     ctx_.out.send(apply_batch{std::move(out.apply)});
   }

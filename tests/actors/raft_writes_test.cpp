@@ -80,6 +80,88 @@ TEST_F(raft_writes_test, a_small_put_waits_for_one_costly_write_and_not_for_all)
   }
 }
 
+TEST_F(raft_writes_test, only_costly_writes_wait_while_a_voter_has_a_backlog) {
+  group.elect("n1");
+  writes.peer_reported(node_id{"n2"}, {true});
+  accept_patches(1, n1.ctx.options.write_work.window);
+  accept(100);
+  apply();
+  EXPECT_TRUE(is_applied(100));
+  EXPECT_FALSE(n1.answer_to(1));
+  writes.peer_reported(node_id{"n2"}, {false});
+  apply();
+  EXPECT_TRUE(is_applied(1));
+}
+
+TEST_F(raft_writes_test, a_few_large_puts_pass_the_backlog_of_a_voter) {
+  group.elect("n1");
+  writes.peer_reported(node_id{"n2"}, {true});
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    accept(put_request(id, "k", std::string(500'000, 'v'), 5'000));
+    apply();
+    EXPECT_EQ(is_applied(id), id < 3);
+  }
+}
+
+TEST_F(raft_writes_test, a_voter_that_keeps_its_backlog_is_waited_for_only_once) {
+  group.elect("n1");
+  writes.peer_reported(node_id{"n2"}, {true});
+  accept_patches(3, n1.ctx.options.write_work.window);
+  time_is(apply_backlogs::wait_ms_max - 1);
+  apply();
+  EXPECT_FALSE(n1.answer_to(1));
+  time_is(apply_backlogs::wait_ms_max);
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    apply();
+    EXPECT_TRUE(is_applied(id));
+    time_is(n1.ctx.now_ms + 100);
+  }
+}
+
+TEST_F(raft_writes_test, only_a_majority_is_waited_for_most_of_the_time) {
+  const auto waits_until_given_up = [this](const std::vector<std::string>& slow) {
+    apply_backlogs backlogs{n1.ctx};
+    n1.ctx.now_ms = 0;
+    for (int waits = 0; waits < 100; ++waits) {
+      for (const auto& name : slow)
+        backlogs.peer_reported(node_id{name}, {true});
+      n1.ctx.now_ms += 100;
+      backlogs.time_passed(true);
+      if (backlogs.charge() == 0) return waits + 1;
+      for (const auto& name : slow)
+        backlogs.peer_reported(node_id{name}, {false});
+    }
+    return -1;
+  };
+  EXPECT_EQ(waits_until_given_up({"n2"}), apply_backlogs::patience_ms / 100);
+  EXPECT_EQ(waits_until_given_up({"n2", "n3"}), -1);
+}
+
+TEST_F(raft_writes_test, a_voter_reports_entries_that_wait_for_a_whole_tick_and_when_they_are_applied) {
+  const auto reports = [this] {
+    std::vector<bool> found;
+    for (const auto& one : n1.out.drain<apply_backlog>("n2"))
+      found.push_back(one.exists);
+    return found;
+  };
+  for (const std::string name : {"n2", "n3"}) {
+    const node_id id{name};
+    const auto known = name == "n2" ? levels::apply_backlogs : levels::apply_backlogs - 1;
+    n1.ctx.peers.connect(
+        {id, {}, true, *n1.ctx.core->members().find(id), {known, "other"}, incarnation_t{2}});
+  }
+  writes.backlogs().applying(index_t{5});
+  time_is(50);
+  EXPECT_TRUE(reports().empty());
+  time_is(100);
+  time_is(150);
+  EXPECT_EQ(reports(), std::vector{true});
+  n1.ctx.facts.applied = index_t{5};
+  apply();
+  EXPECT_EQ(reports(), std::vector{false});
+  EXPECT_TRUE(n1.out.drain<apply_backlog>("n3").empty()) << "an older version cannot read them";
+}
+
 TEST_F(raft_writes_test, patches_of_small_values_go_on_together_when_their_work_is_known) {
   group.elect("n1");
   n1.applied.clear();

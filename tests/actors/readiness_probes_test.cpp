@@ -65,6 +65,13 @@ TEST_F(readiness_probe, passes_during_a_long_entry_until_the_node_is_seconds_beh
   EXPECT_TRUE(is_ready(1)) << "it keeps up again";
 }
 
+TEST_F(readiness_probe, fails_on_a_node_that_was_paused_until_it_has_caught_up) {
+  EXPECT_TRUE(is_ready(0));
+  probes.advance();
+  node.ctx.now_ms += 2 * readiness_probes::lag_ms_max;
+  EXPECT_FALSE(is_ready(1));
+}
+
 TEST_F(readiness_probe, fails_on_a_node_that_was_cut_off_until_it_has_caught_up) {
   EXPECT_TRUE(is_ready(0));
   group.isolate("n2");

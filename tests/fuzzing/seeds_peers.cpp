@@ -70,6 +70,7 @@ void make_peer_seeds(const seed_sink& keep) {
   const forward_flush flush{incarnation_t{1}, 2};
   keep("peer_messages", "flushes",
        encode_peer_messages({flush, flush_done{flush, revision_t{3}, "full"}}, levels::backup_flushes));
+  keep("peer_messages", "backlog", encode_peer_messages({apply_backlog{true}}, levels::apply_backlogs));
   const auto put = encode_command({{}, {}, transaction{{}, {put_operation{"a", blob{"b"}}}, {}}});
   keep("archive", "entries",
        "e" + backup::encode_entries(

@@ -78,6 +78,9 @@ bool operator==(const backup_progress& a, const backup_progress& b) {
 bool operator==(const flush_done& a, const flush_done& b) {
   return a.of == b.of && a.revision == b.revision && a.problem == b.problem;
 }
+bool operator==(const apply_backlog& a, const apply_backlog& b) {
+  return a.exists == b.exists;
+}
 bool operator==(const forward_verify&, const forward_verify&) {
   return true;
 }
@@ -150,6 +153,7 @@ std::vector<peer_message> one_of_each() {
           {term_t{73}, 74},
           {index_t{75}, revision_t{76}, 77, {{node_id{"n1"}, replica_state::differs, "hash", "why not"}}}},
       replica_report{replica_state::quarantined, 78},
+      apply_backlog{true},
   };
 }
 

@@ -135,11 +135,12 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
   // A write that may make room must not queue behind those that wait for room.
   p.never_held = pending_.would_hold(p) && !could_grow(p.command);
-  const bool queues = !p.never_held && costly_.must_wait(work, pending_.charges());
+  const bool queues = !p.never_held && work != 0 && costly_.must_wait(work, work_on_the_way());
   if (queues)
     p.state = pending_write::phase::queued;
   else
     p.charge = costly_.charge_of(work);
+  backlogs_.admitted(p.charge);
   const auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{});
   if (!number) return ctx_.answers.refuse(caller, r.id, overloaded());
   if (queues)
@@ -148,11 +149,17 @@ void client_writes::accept(const request& r, const write_request& w, const answe
     accepted_.push_back(*number);
 }
 
+void client_writes::peer_reported(const node_id& from, const apply_backlog& report) {
+  backlogs_.peer_reported(from, report);
+  admit_queued();
+}
+
 /// The write gets a new number, because the state refuses one that too many later proposals have passed.
 void client_writes::admit(costly_writes::admitted next) {
   auto w = pending_.remove(next.number).value();
   w.state = pending_write::phase::waiting;
   w.charge = next.charge;
+  backlogs_.admitted(w.charge);
   w.never_held = pending_.would_hold(w) && !could_grow(w.command);
   const auto caller = w.caller;
   const auto id = w.id;
@@ -164,7 +171,7 @@ void client_writes::admit(costly_writes::admitted next) {
 
 void client_writes::admit_queued() {
   if (costly_.empty()) return;
-  while (const auto next = costly_.admit_next(pending_.charges())) {
+  while (const auto next = costly_.admit_next(work_on_the_way())) {
     admit(*next);
     submit(std::exchange(accepted_, {})); // One that is refused leaves its room at once.
   }
@@ -283,6 +290,7 @@ void client_writes::forward_refused(const forward_refusal& r) {
 }
 
 void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>>& results) {
+  backlogs_.applied();
   for (auto& [number, result] : results) {
     auto w = pending_.remove(number);
     if (!w) continue;
@@ -318,6 +326,7 @@ void client_writes::add_warnings(const write_warnings& found, command_result& re
 
 void client_writes::refuse_overdue() {
   paced_.answer_overdue();
+  backlogs_.time_passed(!costly_.empty() && pending_.charges() == 0);
   for (auto& [w, not_applied, number] : pending_.remove_overdue(ctx_.now_ms)) {
     costly_.remove(number);
     if (w.state == pending_write::phase::queued)

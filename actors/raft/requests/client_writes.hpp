@@ -5,6 +5,7 @@
 // them.
 
 #include "actors/raft/raft_context.hpp"
+#include "actors/raft/requests/apply_backlogs.hpp"
 #include "actors/raft/requests/costly_writes.hpp"
 #include "actors/raft/requests/paced_answers.hpp"
 #include "actors/raft/requests/pending_writes.hpp"
@@ -33,7 +34,9 @@ public:
   /// Takes the answer to a work_request.
   void estimated(const work_estimates& found);
   paced_answers& paced() { return paced_; }
-  /// Refuses the writes whose deadline has passed.
+  apply_backlogs& backlogs() { return backlogs_; }
+  void peer_reported(const node_id& from, const apply_backlog& report);
+  /// Refuses the writes whose deadline has passed. Call it with each tick.
   void refuse_overdue();
 
   /// Values that this process has warned of.
@@ -42,6 +45,7 @@ public:
 private:
   void submit(const std::vector<std::uint64_t>& numbers);
   void submit_held();
+  storage::work_t work_on_the_way() const { return pending_.charges() + backlogs_.charge(); }
   void admit(costly_writes::admitted next);
   void admit_queued();
   void propose(const std::vector<std::uint64_t>& numbers);
@@ -53,6 +57,7 @@ private:
   pending_writes pending_;
   costly_writes costly_;
   paced_answers paced_{ctx_};
+  apply_backlogs backlogs_{ctx_};
   std::vector<std::uint64_t> accepted_; ///< since the last submit_accepted()
   warning_counts warned_{};
 };

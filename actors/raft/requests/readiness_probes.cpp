@@ -21,7 +21,8 @@ void readiness_probes::advance() {
 /// The commit index of a follower says nothing about the entries that it has not received, so only a read
 /// index can show that a node has caught up.
 void readiness_probes::measure_lag() {
-  if (!ctx_.has_leader()) {
+  const bool was_paused = ctx_.now_ms - std::exchange(measured_ms_, ctx_.now_ms) > lag_ms_max;
+  if (was_paused || !ctx_.has_leader() || ctx_.core->installs_snapshot()) {
     keeps_up_ = awaited_.covers_read_index = false;
     read_index_ = {};
     return;

@@ -51,6 +51,7 @@ private:
   std::vector<waiting> waiting_;
   awaited_entry awaited_;
   index_t read_index_; ///< the newest since `awaited_` was chosen; 0: there was none
+  std::int64_t measured_ms_ = 0;
   bool keeps_up_ = false;
 };
 

@@ -78,6 +78,10 @@ public:
   std::atomic<std::uint64_t> text_index_bytes = 0;
   std::atomic<std::uint64_t> vector_index_bytes = 0;
   std::atomic<std::uint64_t> indexed = UINT64_MAX; ///< entries after this log index will grow the indexes
+  /// Of the entries up to this log index, only `queued_bytes` will. It is written after those, and read
+  /// before.
+  std::atomic<std::uint64_t> fetched = 0;
+  std::atomic<std::uint64_t> queued_bytes = 0;
   std::atomic<index_state> indexes = index_state::ready;
   // From the snapshotter.
   std::atomic<bool> snapshot_needs_room = false; ///< the indexes have to give up their memory

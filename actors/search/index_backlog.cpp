@@ -232,6 +232,10 @@ index_progress index_backlog::progress() const {
   return capped(oldest);
 }
 
+index_t index_backlog::queued_upto() const {
+  return older(lost_.progress_of({}), fetched_)->applied;
+}
+
 bool index_backlog::is_whole(const key_ranges& keys, meeting& kept) {
   const auto oldest = oldest_of(keys);
   if (!oldest) return true;

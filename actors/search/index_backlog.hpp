@@ -79,6 +79,10 @@ public:
   /// All changes of these keys up to here are indexed.
   index_progress progress_of(const key_ranges& keys) const;
   index_progress progress() const;
+  /// Each change up to this entry is indexed, or is among bytes().
+  index_t queued_upto() const;
+  /// The sum of key_change::cost() in all queues.
+  std::size_t bytes() const { return bytes_; }
   /// Whether the index has these keys as they were at one moment. If not, that comes by itself or with the
   /// meeting that this sets, which the caller keeps until its search begins.
   bool is_whole(const key_ranges& keys, meeting& kept);

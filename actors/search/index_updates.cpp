@@ -35,7 +35,7 @@ void index_updates::reset(index_progress reached) {
   stepping_.clear();
   portion_.reset();
   is_fetching_ = false;
-  report_congestion();
+  report_backlog();
 }
 
 void index_updates::settings_changed(const std::function<bool(std::string_view)>& has_outdated_vectors) {
@@ -118,7 +118,7 @@ void index_updates::close(index_progress reached) {
     room -= bytes;
     step(queue);
   }
-  report_congestion();
+  report_backlog();
   // Its values may all have been lost, or there were none.
   if (portion_ && portion_->ticket.expired())
     context_.change(
@@ -185,7 +185,7 @@ void index_updates::index_some(search::catalog& index, const std::string& queue)
     else
       stepping_.erase(queue);
     context_.want_merge(parts, by_worker);
-    report_congestion();
+    report_backlog();
     if (end_portion(index) || step->taken.ends_group) on_.indexed();
   });
 }
@@ -202,7 +202,10 @@ bool index_updates::end_portion(search::catalog& index) {
   return true;
 }
 
-void index_updates::report_congestion() {
+void index_updates::report_backlog() {
+  auto& memory = *context_.options().memory;
+  memory.queued_bytes = context_.backlog.bytes();
+  memory.fetched = context_.backlog.queued_upto().value;
   if (congested_.empty() && context_.backlog.empty()) return;
   auto now = context_.backlog.congested();
   if (now == congested_) return;

@@ -62,7 +62,8 @@ private:
   bool is_long(const std::string& queue) const;
   void index_some(search::catalog& index, const std::string& queue);
   bool end_portion(search::catalog& index);
-  void report_congestion();
+  /// Tells the node how much waits to be indexed, and whose writers have to slow down.
+  void report_backlog();
 
   indexer_context& context_;
   std::shared_ptr<indexing_meter> own_meter_;

@@ -23,6 +23,7 @@ protected:
     o.step_bytes = step_bytes;
     o.scan_bytes = 4'000;
     o.backlog = limits;
+    o.memory = memory;
     indexer = s.spawn(indexer_behavior, o, storage, embed_worker_actor{}, raft.pointer());
     raft.tell(indexer, at_ms(1'000));
     s.run();
@@ -65,6 +66,7 @@ protected:
   }
 
   storage::testing::driver copy{.time_ms = 0}; ///< It has applied the same commands.
+  std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
   stage s;
   probe raft{s};
   probe sink{s};
@@ -78,6 +80,28 @@ protected:
 TEST_F(indexer_backlog, an_import_holds_up_only_the_searches_of_its_own_collection) {
   start({.congested_bytes = 10'000});
   expect_that_only_its_own_collection_waits_for_an_import();
+}
+
+TEST_F(indexer_backlog, the_node_learns_how_many_bytes_wait_to_be_indexed) {
+  start({});
+  import_records();
+  apply(putting_text("small/2", "word"));
+  search("small");
+  EXPECT_LT(memory->indexed, last - 1);
+  EXPECT_EQ(memory->fetched, last);
+  EXPECT_GT(memory->queued_bytes, imported * 100);
+  s.run();
+  EXPECT_EQ(memory->queued_bytes, 0U);
+}
+
+TEST_F(indexer_backlog, changes_that_were_lost_do_not_count_as_fetched) {
+  start({.bytes_max = 40'000});
+  import_records();
+  apply(putting_text("small/2", "word"));
+  search("small");
+  EXPECT_LT(memory->fetched, last - 1);
+  s.run();
+  EXPECT_EQ(memory->fetched, last);
 }
 
 TEST_F(indexer_backlog, a_new_engine_does_not_take_over_without_the_values_whose_changes_were_lost) {

@@ -156,6 +156,23 @@ TEST_F(memory_limit_test, puts_wait_for_an_indexer_that_lags_and_deletes_pass_th
   EXPECT_TRUE(is_applied(9));
 }
 
+TEST_F(memory_limit_test, behind_one_collection_that_lags_only_what_the_indexer_has_queued_takes_room) {
+  memory->indexed = 0;
+  memory->queued_bytes = percent;
+  for (std::uint64_t id = 1; id <= 9; ++id) {
+    put(id, percent);
+    apply();
+    memory->fetched = n1.ctx.facts.applied.value;
+    tick();
+  }
+  EXPECT_TRUE(is_applied(9));
+  memory->queued_bytes = 7 * percent;
+  tick();
+  put(10, 10);
+  apply();
+  EXPECT_FALSE(n1.answer_to(10));
+}
+
 TEST_F(memory_limit_test, a_costly_deletion_passes_the_costly_writes_that_wait_for_memory) {
   memory->indexed = 0;
   put(1, 7 * percent);

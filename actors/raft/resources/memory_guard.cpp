@@ -36,12 +36,17 @@ memory_guard::memory_guard(const raft_options& options, const storage_facts& fac
   judge();
 }
 
+/// Each of the three is an upper bound. The first stays high while one collection lags, whatever was written
+/// to the others. The second also counts the values of a rebuild.
+std::uint64_t memory_guard::unindexed_bytes() const {
+  return std::min({written_ - indexed_, written_ - fetched_ + queued_, facts_->logical_bytes});
+}
+
 void memory_guard::judge() {
   memory_->data_bytes.store(facts_->logical_bytes, std::memory_order_relaxed);
   verdict_ = judge_memory({.logical = facts_->logical_bytes,
                            .history = facts_->history_bytes,
-                           // A value that was overwritten before it was indexed never will be.
-                           .unindexed = std::min(written_ - indexed_, facts_->logical_bytes),
+                           .unindexed = unindexed_bytes(),
                            .used = used_,
                            .alarm = facts_->memory_alarm,
                            .was_full = verdict_.full,
@@ -74,14 +79,18 @@ void memory_guard::time_passed() {
     measure();
 }
 
-void memory_guard::forget_indexed() {
+void memory_guard::follow_indexer() {
   const index_t reached{memory_->indexed};
   for (; !unindexed_.empty() && unindexed_.front().index <= reached; unindexed_.pop_front())
     indexed_ = unindexed_.front().written;
+  const auto unfetched =
+      std::ranges::upper_bound(unindexed_, index_t{memory_->fetched}, {}, &position::index);
+  fetched_ = unfetched == unindexed_.begin() ? indexed_ : std::prev(unfetched)->written;
+  queued_ = memory_->queued_bytes;
 }
 
 void memory_guard::measure() {
-  forget_indexed(); // first, so that what it forgets is part of the measurement
+  follow_indexer(); // first, so that what it forgets is part of the measurement
   measured_written_ = written_;
   const auto resident = memory_->measure();
   const auto limit = memory_->limit();

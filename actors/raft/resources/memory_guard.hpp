@@ -57,7 +57,8 @@ private:
   };
 
   static bool is_full_peer(const std::pair<const node_id, peer>& p) { return p.second.usage.memory.full; }
-  void forget_indexed();
+  void follow_indexer();
+  std::uint64_t unindexed_bytes() const;
 
   node_id self_;
   std::shared_ptr<node_memory> memory_;
@@ -65,9 +66,11 @@ private:
   memory_settings settings_;
   std::map<node_id, peer> peers_;
 
-  std::uint64_t ever_;                 ///< logical bytes that the present state has ever taken
-  std::uint64_t written_ = 0;          ///< logical bytes that were applied by this process
-  std::uint64_t indexed_ = 0;          ///< of these
+  std::uint64_t ever_;        ///< logical bytes that the present state has ever taken
+  std::uint64_t written_ = 0; ///< logical bytes that were applied by this process
+  std::uint64_t indexed_ = 0; ///< of these
+  std::uint64_t fetched_ = 0; ///< of these; the indexer has indexed them, but for `queued_`
+  std::uint64_t queued_ = 0;
   std::uint64_t measured_written_ = 0; ///< `written_` at the last measurement
   std::deque<position> unindexed_;     ///< ascending; one for each 64 KiB or more
 

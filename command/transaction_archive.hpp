@@ -42,24 +42,28 @@ bool next_holds(input_archive ahead) {
   return alternative == wanted;
 }
 
-/// Loads a vector of variants, of which `Nested` has such vectors again.
+/// Appends one element to a vector of variants, of which `Nested` has such vectors again.
+template <class Nested, class Variant>
+void load_element(input_archive& ar, std::vector<Variant>& branch, tree_budget& left) {
+  if (!next_holds<Nested, Variant>(ar)) {
+    ar& branch.emplace_back();
+    return;
+  }
+  std::uint8_t alternative{};
+  ar& alternative;
+  if (left.depth == 0) throw archive_error("transactions nested too deeply");
+  --left.depth;
+  load_tree(ar, std::get<Nested>(branch.emplace_back(std::in_place_type<Nested>)), left);
+  ++left.depth;
+}
+
 template <class Nested, class Variant>
 void load_branch(input_archive& ar, std::vector<Variant>& branch, tree_budget& left) {
   auto count = left.take(ar);
   branch.clear();
   branch.reserve(count);
-  for (; count > 0; --count) {
-    if (!next_holds<Nested, Variant>(ar)) {
-      ar& branch.emplace_back();
-      continue;
-    }
-    std::uint8_t alternative{};
-    ar& alternative;
-    if (left.depth == 0) throw archive_error("transactions nested too deeply");
-    --left.depth;
-    load_tree(ar, std::get<Nested>(branch.emplace_back(std::in_place_type<Nested>)), left);
-    ++left.depth;
-  }
+  for (; count > 0; --count)
+    load_element<Nested>(ar, branch, left);
 }
 
 inline void load_tree(input_archive& ar, transaction& v, tree_budget& left) {

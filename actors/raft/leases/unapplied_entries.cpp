@@ -1,7 +1,7 @@
 #include "actors/raft/leases/unapplied_entries.hpp"
 
 #include "base/deliberate_bug.hpp"
-#include "command/codec.hpp"
+#include "command/command_pieces.hpp"
 
 #include <algorithm>
 
@@ -53,13 +53,15 @@ bool unapplied_entries::decode_upto(index_t index) {
   if (is_done() || decoded_in_turn_ >= turn_bytes) return is_done();
   auto& found = decoded_.emplace_back(effects{encoded_.front().first, index});
   for (; !is_done() && decoded_in_turn_ < turn_bytes; encoded_.pop_front()) {
-    const auto& [at, bytes] = encoded_.front();
+    const auto at = encoded_.front().first;
+    const auto& bytes = encoded_.front().second;
     found.last = at;
     decoded_in_turn_ += bytes.size();
-    if (const auto decoded = decode_command(bytes.view()))
-      found.add(*decoded, at);
-    else
-      found.of_all.push_back(at);
+    const auto add = [&](const command& piece) {
+      found.add(piece, at);
+      return true;
+    };
+    if (!decode_in_pieces(bytes.view(), add)) found.of_all.push_back(at);
   }
   if (!std::ranges::is_sorted(found.keys)) std::ranges::sort(found.keys);
   std::ranges::sort(found.leases);

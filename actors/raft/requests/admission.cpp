@@ -2,7 +2,7 @@
 
 #include "actors/raft/readiness.hpp"
 #include "actors/raft/requests/refusals.hpp"
-#include "command/codec.hpp"
+#include "command/command_pieces.hpp"
 
 namespace troupe {
 
@@ -41,8 +41,12 @@ bool is_for_operators(const request& r) {
 } // namespace
 
 bool could_grow(const blob& command) {
-  auto decoded = decode_command(command.view());
-  return !decoded || may_grow(*decoded);
+  bool grows = false;
+  const auto look = [&](const auto& piece) {
+    grows = may_grow(piece);
+    return !grows;
+  };
+  return !decode_in_pieces(command.view(), look) || grows;
 }
 
 std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall& stall, const request& r) {

@@ -4,6 +4,7 @@
 #include "actors/raft/requests/model_checks.hpp"
 #include "actors/raft/requests/refusals.hpp"
 #include "command/codec.hpp"
+#include "command/command_pieces.hpp"
 #include "storage/state/permissions.hpp"
 
 #include <spdlog/spdlog.h>
@@ -23,11 +24,10 @@ constexpr std::size_t batch_bytes = 1u << 20;
 constexpr std::size_t forward_bytes = 16u << 20;
 
 /// Why a command had outcome::denied. The table may have changed since then.
-refusal why_denied(const storage_facts& facts, const pending_write& w) {
+refusal why_denied(const storage_facts& facts, const pending_write& w, const command& denied) {
   if (w.of_member)
     return {refusal_kind::not_ready, 100,
             "this node did not know yet that access control is on; not applied"};
-  const auto denied = decode_command(w.command.view()).value();
   if (auto why = authorize(facts.access, denied, facts.level)) return *std::move(why);
   return {refusal_kind::forbidden, 0,
           std::holds_alternative<revoke_lease>(denied.body) ? "the user may not write all keys of the lease"
@@ -35,8 +35,9 @@ refusal why_denied(const storage_facts& facts, const pending_write& w) {
 }
 
 void deny(raft_context& ctx, const pending_write& w) {
-  auto why = why_denied(ctx.facts, w);
-  ctx.denials.add(ctx.facts.access, decode_command(w.command.view()).value().author, why);
+  const auto denied = decode_command(w.command.view()).value();
+  auto why = why_denied(ctx.facts, w, denied);
+  ctx.denials.add(ctx.facts.access, denied.author, why);
   ctx.answers.refuse(w.caller, w.id, std::move(why));
 }
 
@@ -59,23 +60,31 @@ bool is_plain_and_small(std::string_view command) {
   return command.size() <= bytes_max && level_needed(command) < levels::range_deletion;
 }
 
-costly_writes::estimate estimate_of(const raft_context& ctx, const command& c, std::size_t bytes) {
+/// What can be told of a write without the state.
+struct write_costs {
+  costly_writes::estimate work = 0;
+  std::size_t computed_bytes = 0; ///< as in pending_write
+};
+
+write_costs costs_of(const raft_context& ctx, std::string_view encoded) {
+  write_costs sum;
+  if (is_plain_and_small(encoded)) return sum;
+  const bool has_model = ctx.facts.has_model || ctx.facts.collections.has_models();
+  decode_in_pieces(encoded, [&, uncounted_bytes = encoded.size()](const command& piece) mutable {
+    const auto work = storage::work_of(piece, std::exchange(uncounted_bytes, 0), has_model);
+    sum.work = sum.work && work ? std::optional{*sum.work + *work} : std::nullopt;
+    if (const auto* t = std::get_if<transaction>(&piece.body))
+      for_each_operation(*t, [&]<class Op>(const Op& op) {
+        if constexpr (computes_value<Op>) sum.computed_bytes += op.value_bytes_max;
+      });
+    return true;
+  });
   // The storage actor would have to decode it once more, only to find it costly.
   constexpr std::size_t estimated_bytes_max = 32 << 10;
-  const auto work = storage::work_of(c, bytes, ctx.facts.has_model || ctx.facts.collections.has_models());
-  return work || bytes <= estimated_bytes_max ? work : ctx.options.write_work.window;
-}
-
-/// As pending_write::computed_bytes. Only the state knows how large the values are.
-std::size_t computed_bytes_of(const command& c) {
-  const auto* t = std::get_if<transaction>(&c.body);
-  if (!t) return 0;
-  std::size_t bytes = 0;
-  for_each_operation(*t, [&]<class Op>(const Op& op) {
-    if constexpr (computes_value<Op>) bytes += op.value_bytes_max;
-  });
+  if (!sum.work && encoded.size() > estimated_bytes_max) sum.work = ctx.options.write_work.window;
   // A transaction that computes more is rolled back.
-  return std::min(bytes, limits::scanned_keys_max * limits::scanned_key_bytes);
+  sum.computed_bytes = std::min(sum.computed_bytes, limits::scanned_keys_max * limits::scanned_key_bytes);
+  return sum;
 }
 
 /// The setting belongs to the node, so the state cannot check it.
@@ -122,12 +131,8 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.id = r.id;
   p.command = r.from.caller && level >= levels::access_control ? with_author(command.view(), r.from.caller)
                                                                : std::move(command);
-  costly_writes::estimate work = 0;
-  if (!is_plain_and_small(w.command.view()))
-    if (const auto decoded = decode_command(w.command.view())) {
-      p.computed_bytes = computed_bytes_of(*decoded);
-      work = estimate_of(ctx_, *decoded, w.command.size());
-    }
+  const auto [work, computed_bytes] = costs_of(ctx_, w.command.view());
+  p.computed_bytes = computed_bytes;
   p.warnings = w.warnings;
   p.warns_of_vectors = w.checks == checked_vectors::all;
   p.of_member = r.from.caller == member_caller;
@@ -135,7 +140,7 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
   // A write that may make room must not queue behind those that wait for room.
   p.never_held = pending_.would_hold(p) && !could_grow(p.command);
-  const bool queues = !p.never_held && work != 0 && costly_.must_wait(work, work_on_the_way());
+  const bool queues = !p.never_held && costly_.must_wait(work, work_on_the_way());
   if (queues)
     p.state = pending_write::phase::queued;
   else

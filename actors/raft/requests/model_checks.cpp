@@ -2,6 +2,7 @@
 
 #include "command/check_vectors.hpp"
 #include "command/codec.hpp"
+#include "command/command_pieces.hpp"
 #include "storage/state/permissions.hpp"
 
 namespace troupe {
@@ -9,17 +10,20 @@ namespace troupe {
 std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r) {
   const auto* write = std::get_if<write_request>(&r.body);
   if (!write || write->checks == checked_vectors::none) return std::nullopt;
-  const auto decoded = decode_command(write->command.view()).value();
   // If the leader has not set this node's model, the vectors would be dropped, and only a C++ client would
   // notice.
   const auto& configured = ctx.options.models.front();
   const bool is_unset = configured.clients_make_vectors() && !ctx.facts.has_model &&
                         write->checks != checked_vectors::of_collections;
-  const auto fits =
-      check_vectors(std::get<transaction>(decoded.body), is_unset ? checked_vectors::all : write->checks,
-                    ctx.facts.collections, is_unset ? embedding_model{} : configured);
+  result<void> fits;
+  decode_in_pieces(write->command.view(), [&](const command& piece) {
+    fits = check_vectors(std::get<transaction>(piece.body), is_unset ? checked_vectors::all : write->checks,
+                         ctx.facts.collections, is_unset ? embedding_model{} : configured);
+    return fits.has_value();
+  });
   if (fits) return std::nullopt;
   // The cause would tell of collections that the caller cannot see.
+  const auto decoded = decode_command(write->command.view()).value();
   if (auto why = authorize(ctx.facts.access, r.from.caller, std::get<transaction>(decoded.body))) return why;
   return refusal{refusal_kind::invalid, 0, fits.error().detail, true};
 }

@@ -1,6 +1,6 @@
 #include "actors/raft/requests/paced_answers.hpp"
 
-#include "command/codec.hpp"
+#include "command/command_pieces.hpp"
 
 #include <algorithm>
 
@@ -11,22 +11,23 @@ namespace {
 /// Returns the range from the first key to the last whose value a bulk write gives or patches. Returns
 /// nothing for any other command.
 std::optional<key_ranges::range> keys_of_bulk(const blob& command) {
-  const auto decoded = decode_command(command.view());
-  const auto* t = decoded ? std::get_if<transaction>(&decoded->body) : nullptr;
-  if (t == nullptr) return std::nullopt;
   std::size_t written = 0;
-  std::string_view first;
-  std::string_view last;
-  for_each_operation(*t, [&](const auto& op) {
+  std::string first;
+  std::string last;
+  const auto add = [&](const auto& op) {
     const auto f = op.footprint();
     if (f.writes != write_kind::value || f.keys.is_range) return;
-    first = written++ == 0 ? f.keys.start : std::min(first, f.keys.start);
-    last = std::max(last, f.keys.start);
+    if (written++ == 0 || f.keys.start < first) first = f.keys.start;
+    if (f.keys.start > last) last = f.keys.start;
+  };
+  decode_in_pieces(command.view(), [&](const auto& piece) {
+    if (const auto* t = std::get_if<transaction>(&piece.body)) for_each_operation(*t, add);
+    return true;
   });
   const bool is_bulk =
       written >= paced_answers::bulk_operations || command.size() >= paced_answers::bulk_bytes;
   if (written == 0 || !is_bulk) return std::nullopt;
-  return key_ranges::range{std::string{first}, std::string{last} + '\0'};
+  return key_ranges::range{std::move(first), last + '\0'};
 }
 
 } // namespace

@@ -1,0 +1,75 @@
+// Decoding a large command a piece at a time.
+
+#include "command/codec.hpp"
+#include "command/command_pieces.hpp"
+#include "tests/command/command_samples.hpp"
+
+#include <gtest/gtest.h>
+
+namespace troupe::command_pieces_tests {
+namespace {
+
+std::vector<command> pieces_of(const command& c) {
+  std::vector<command> pieces;
+  EXPECT_TRUE(decode_in_pieces(encode_command(c).view(), [&](const command& piece) {
+    pieces.push_back(piece);
+    return true;
+  }));
+  return pieces;
+}
+
+template <class T>
+void append_to(std::vector<T>& all, const std::vector<T>& some) {
+  all.insert(all.end(), some.begin(), some.end());
+}
+
+void append_to(transaction& all, const transaction& some) {
+  append_to(all.compares, some.compares);
+  append_to(all.success, some.success);
+  append_to(all.failure, some.failure);
+}
+
+command repeated(command c) {
+  const auto once = std::get<transaction>(c.body);
+  for (int i = 0; i < 4'000; ++i)
+    append_to(std::get<transaction>(c.body), once);
+  return c;
+}
+
+TEST(command_pieces, together_they_are_the_transaction_in_any_format) {
+  transaction nested = samples::some_transaction();
+  nested.failure.emplace_back(samples::some_transaction());
+  for (const auto& c : {command{{}, {}, samples::some_transaction()}, command{{}, {}, nested, member_caller},
+                        samples::embedding_commands().front(), samples::increment_commands().front()}) {
+    const auto large = repeated(c);
+    const auto pieces = pieces_of(large);
+    ASSERT_GT(pieces.size(), 50U);
+    transaction all;
+    for (const auto& piece : pieces)
+      append_to(all, std::get<transaction>(piece.body));
+    auto joined = pieces.back();
+    joined.body = all;
+    EXPECT_EQ(joined, large);
+  }
+}
+
+TEST(command_pieces, a_small_transaction_and_any_other_command_are_one_piece) {
+  const command small{{}, {}, samples::some_transaction()};
+  EXPECT_EQ(pieces_of(small), std::vector{small});
+  collection_change change{"shop", {{.prefix = "shop/"}}};
+  change.settings->synonyms.assign(whole_command_bytes_max / 10, "sofa, couch");
+  const command other{{}, {}, change};
+  EXPECT_EQ(pieces_of(other), std::vector{other});
+}
+
+TEST(command_pieces, decoding_ends_when_the_caller_has_seen_enough_or_the_bytes_are_cut) {
+  const auto encoded = encode_command(repeated({{}, {}, samples::some_transaction()}));
+  const auto half = encoded.view().substr(0, encoded.size() / 2);
+  int seen = 0;
+  EXPECT_TRUE(decode_in_pieces(half, [&](const command&) { return ++seen < 2; }));
+  EXPECT_EQ(seen, 2);
+  EXPECT_FALSE(decode_in_pieces(half, [](const command&) { return true; }));
+}
+
+} // namespace
+} // namespace troupe::command_pieces_tests

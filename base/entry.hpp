@@ -75,6 +75,16 @@ struct membership {
       if (m.id == id) return &m;
     return nullptr;
   }
+  bool is_voter(const node_id& id) const {
+    const auto* found = find(id);
+    return found != nullptr && found->voter;
+  }
+  std::size_t voters() const {
+    std::size_t count = 0;
+    for (const auto& m : members)
+      count += m.voter ? 1 : 0;
+    return count;
+  }
   friend bool operator==(const membership&, const membership&) = default;
 };
 

@@ -120,8 +120,7 @@ unsigned fsm::earliest_campaign() {
 }
 
 bool fsm::is_voter(const node_id& id) const {
-  auto* m = log_.members().find(id);
-  return m && m->voter;
+  return log_.members().is_voter(id);
 }
 
 bool fsm::is_quorum(const std::set<node_id>& granted) const {

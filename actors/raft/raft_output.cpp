@@ -120,7 +120,7 @@ void raft_driver::report_members() {
   if (!std::exchange(members_reported_.needs_commit, false) && !has_changed) return;
   auto known = ctx_.core->get_known_members();
   auto& newest = known.newest.members;
-  auto voters = std::count_if(newest.begin(), newest.end(), [](auto& m) { return m.voter; });
+  const auto voters = known.newest.voters();
   if (has_changed)
     spdlog::info("members: voters={} learners={} index={} committed={}", voters, newest.size() - voters,
                  at.index.value, committed);

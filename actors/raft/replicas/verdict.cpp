@@ -9,7 +9,7 @@ namespace {
 bool is_majority(const membership& members, const auto& counts) {
   const auto votes =
       std::ranges::count_if(members.members, [&](const member& m) { return m.voter && counts(m.id); });
-  return votes > std::ranges::count_if(members.members, &member::voter) / 2;
+  return static_cast<std::size_t>(votes) > members.voters() / 2;
 }
 
 bool is_in_state(const comparison& done, const node_id& id, replica_state state) {

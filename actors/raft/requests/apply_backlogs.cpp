@@ -6,8 +6,7 @@
 namespace troupe {
 
 bool apply_backlogs::is_voter(const node_id& id) const {
-  const auto* found = ctx_.core ? ctx_.core->members().find(id) : nullptr;
-  return found != nullptr && found->voter;
+  return ctx_.core && ctx_.core->members().is_voter(id);
 }
 
 void apply_backlogs::tell_peers(bool has_backlog) {
@@ -33,9 +32,7 @@ void apply_backlogs::time_passed(bool holds_write) {
   judge_own_backlog();
   const auto elapsed_ms = ctx_.now_ms - std::exchange(last_tick_ms_, ctx_.now_ms);
   const bool waits = holds_write && !behind_.empty();
-  const bool waits_for_minority =
-      waits &&
-      2 * std::ssize(behind_) <= std::ranges::count(ctx_.core->members().members, true, &member::voter);
+  const bool waits_for_minority = waits && 2 * behind_.size() <= ctx_.core->members().voters();
   waited_ms_ = waits ? waited_ms_ + elapsed_ms : 0;
   patience_left_ms_ = std::clamp<std::int64_t>(
       patience_left_ms_ + (waits_for_minority ? -elapsed_ms : elapsed_ms), 0, patience_ms);

@@ -67,6 +67,9 @@ private:
   static std::string_view view(const pending_probe& p) { return p.key; }
 };
 
+using pending_set = absl::btree_set<pending_slot, compare_pending>;
+using pending_by_alias = std::map<std::string, pending_set, std::less<>>;
+
 bool embedded(embedding_outcome o) {
   return o == embedding_outcome::embedded;
 }
@@ -96,15 +99,35 @@ bool any_key_with(const std::string& prefix, const key_space& keys, Visit is_las
   return found;
 }
 
+/// Does add_pending() for the keys with a prefix. Neighbouring keys were often written together. Each of them
+/// then goes next to the one before it, which is several times as fast as searching for its place.
+void add_all_pending(pending_by_alias& all, const std::string& prefix, const key_space& keys,
+                     const collection_table& collections, const embedding_model& of_cluster) {
+  const embedding_model* last_model = nullptr;
+  pending_set* pending = nullptr;
+  pending_set::iterator next;
+  any_key_with(prefix, keys, [&](std::string_view key, revision_t mod_revision) {
+    const auto policy = collections.policy_of(key);
+    const auto& model = policy.model(of_cluster);
+    if (!model.nodes_make_vectors() || !policy.has_vectors()) return false;
+    if (std::exchange(last_model, &model) != &model) {
+      pending = &all[model.alias];
+      next = pending->end();
+    }
+    next = std::next(pending->insert(next, pending_slot{mod_revision, compact_key{key}}));
+    return false;
+  });
+}
+
 } // namespace
 
 struct embedding_table::content {
   absl::btree_set<embedding_slot, compare_embeddings> stored;
   absl::btree_multiset<embedding_slot, compare_embeddings>
       retired; ///< for read views, oldest first; not in bytes()
-  absl::btree_multiset<dropped_slot, compare_embeddings> dropped;                             ///< likewise
-  std::map<std::string, absl::btree_set<pending_slot, compare_pending>, std::less<>> pending; ///< by alias
-  std::uint64_t failed = 0;                                                                   ///< of `stored`
+  absl::btree_multiset<dropped_slot, compare_embeddings> dropped; ///< likewise
+  pending_by_alias pending;
+  std::uint64_t failed = 0; ///< of `stored`
 };
 
 embedding_table::embedding_table() : content_(std::make_unique<content>()) {}
@@ -195,12 +218,16 @@ outcome embedding_table::replace_collection(const collection_change& change, ind
     if (has_models && !change.drop_vectors && any_key_with(prefix, keys, may_lose))
       return outcome::drops_vectors;
   collections_ = after;
-  for (const auto& prefix : prefixes)
-    any_key_with(prefix, keys, [&](std::string_view key, revision_t mod_revision) {
-      if (!stays(key)) drop(key, mod_revision, model_before(key), keys);
-      add_pending(key, mod_revision);
-      return false;
-    });
+  for (const auto& prefix : prefixes) {
+    const auto stored = slots_with_prefix(content_->stored, prefix);
+    const bool was_not_embedded = before.of_key(prefix) != nullptr && !before.embeds(prefix);
+    if (!was_not_embedded || stored.first != stored.second)
+      any_key_with(prefix, keys, [&](std::string_view key, revision_t mod_revision) {
+        if (!stays(key)) drop(key, mod_revision, model_before(key), keys);
+        return false;
+      });
+    add_all_pending(content_->pending, prefix, keys, collections_, state_.model);
+  }
   // A later read view would take them for vectors of the new model.
   absl::erase_if(content_->retired, [&](const embedding_slot& slot) {
     const auto key = slot.key.view();

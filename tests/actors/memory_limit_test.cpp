@@ -14,6 +14,8 @@ namespace {
 
 using ::testing::HasSubstr;
 constexpr auto percent = fake_memory::percent;
+/// The value of a put that does not use the reserve for small writes.
+constexpr auto not_small = pending_writes::small_bytes_max;
 
 /// n1 leads, and has the limit.
 class memory_limit_test : public testing::Test {
@@ -168,9 +170,46 @@ TEST_F(memory_limit_test, behind_one_collection_that_lags_only_what_the_indexer_
   EXPECT_TRUE(is_applied(9));
   memory->queued_bytes = 7 * percent;
   tick();
-  put(10, 10);
+  put(10, not_small);
   apply();
   EXPECT_FALSE(n1.answer_to(10));
+}
+
+TEST_F(memory_limit_test, small_puts_pass_those_that_wait_for_the_indexer_until_their_reserve_is_used_up) {
+  memory->indexed = 0;
+  put(1, 7 * percent);
+  apply();
+  put(2, percent);
+  const std::uint64_t last = 3 + n1.ctx.memory.room(3).reserve_bytes / 1'000;
+  for (std::uint64_t id = 3; id <= last; ++id) {
+    put(id, 1'000);
+    apply();
+  }
+  EXPECT_FALSE(n1.answer_to(2));
+  EXPECT_TRUE(is_applied(3) && is_applied(last - 3));
+  EXPECT_FALSE(n1.answer_to(last));
+  memory->indexed = n1.ctx.facts.applied.value;
+  for (int ticks = 0; ticks < 3; ++ticks)
+    tick();
+  EXPECT_TRUE(is_applied(2) && is_applied(last));
+}
+
+TEST_F(memory_limit_test, small_writes_on_their_way_use_the_reserve_and_not_the_room_of_a_held_one) {
+  pending_writes pending{100, 1'000};
+  const auto add = [&](std::size_t bytes) {
+    pending_write w;
+    w.command = blob{std::string(bytes, 'c')};
+    return pending.add(w, index_t{1}).value();
+  };
+  pending.set_room({.bytes = 100, .reserve_bytes = 25});
+  const auto first = add(100);
+  const auto held = add(100);
+  const auto small = add(20);
+  EXPECT_THAT(pending.held(), ::testing::ElementsAre(held));
+  pending.remove(first);
+  EXPECT_THAT(pending.release_held(), ::testing::ElementsAre(held));
+  EXPECT_FALSE(pending.find(add(20))->has_room());
+  EXPECT_TRUE(pending.find(small)->has_room());
 }
 
 TEST_F(memory_limit_test, a_costly_deletion_passes_the_costly_writes_that_wait_for_memory) {
@@ -215,7 +254,7 @@ TEST_F(memory_limit_test, a_put_that_has_waited_until_its_deadline_was_not_appli
   memory->indexed = 0;
   put(1, 7 * percent);
   apply();
-  put(2, 10);
+  put(2, not_small);
   for (const auto ms : {1, 6'000}) {
     n1.ctx.now_ms = ms;
     tick();
@@ -253,7 +292,7 @@ TEST_F(memory_limit_test, a_member_with_less_memory_gets_only_so_much_between_tw
   report("n3", 35, 50, false);
   put(1, percent);
   apply();
-  put(2, 10);
+  put(2, not_small);
   apply();
   EXPECT_TRUE(is_applied(1));
   EXPECT_FALSE(n1.answer_to(2));

@@ -2,6 +2,7 @@
 
 #include "base/deliberate_bug.hpp"
 #include "base/proposal_number.hpp"
+#include "command/limits.hpp"
 
 #include <algorithm>
 
@@ -32,14 +33,19 @@ std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t commit
     const auto all = bytes_ + w.command.size();
     if (held_bytes_ != 0 && all > room_.bytes && all - room_.bytes > room_.held_bytes) return std::nullopt;
     held_bytes_ += w.command.size();
-  } else if (would_hold(w)) {
+  } else if (!would_hold(w)) {
+    computed_bytes_ += w.computed_bytes;
+    if (!w.never_held) reserve_used_ = passing_bytes_;
+  } else if (fits_reserve(w)) {
+    w.uses_reserve = true;
+    passing_bytes_ += w.command.size();
+    reserve_used_ += w.command.size();
+  } else {
     if (!was_queued && !held_.empty() && held_bytes_ + w.command.size() > room_.held_bytes)
       return std::nullopt;
     w.state = pending_write::phase::held;
     held_.insert(number);
     held_bytes_ += w.command.size();
-  } else {
-    computed_bytes_ += w.computed_bytes;
   }
   bytes_ += w.command.size();
   charges_ += w.charge;
@@ -53,8 +59,15 @@ bool pending_writes::has_room_for(const pending_write& w) const {
   const auto fits = [](std::size_t taken, std::size_t more, std::size_t room) {
     return room != 0 && (taken == 0 || more == 0 || taken + more <= room);
   };
-  return fits(bytes_ - held_bytes_, w.command.size(), room_.bytes) &&
+  return fits(bytes_ - held_bytes_ - passing_bytes_, w.command.size(), room_.bytes) &&
          fits(computed_bytes_, w.computed_bytes, std::min(bytes_max_, room_.computed_bytes));
+}
+
+bool pending_writes::fits_reserve(const pending_write& w) const {
+  // The state refuses a write that too many later proposals have passed.
+  if (!held_.empty() && last_number_ - *held_.begin() >= limits::proposal_window / 2) return false;
+  return w.charge == 0 && w.computed_bytes == 0 && w.command.size() <= small_bytes_max &&
+         reserve_used_ + w.command.size() <= room_.reserve_bytes;
 }
 
 std::vector<std::uint64_t> pending_writes::release_held() {
@@ -64,6 +77,7 @@ std::vector<std::uint64_t> pending_writes::release_held() {
     if (!has_room_for(w)) break;
     held_bytes_ -= w.command.size();
     computed_bytes_ += w.computed_bytes;
+    reserve_used_ = passing_bytes_;
     w.state = pending_write::phase::waiting;
     out.push_back(*next);
   }
@@ -73,6 +87,7 @@ std::vector<std::uint64_t> pending_writes::release_held() {
 void pending_writes::forget(std::uint64_t number, const pending_write& w) {
   bytes_ -= w.command.size();
   charges_ -= w.charge;
+  if (w.uses_reserve) passing_bytes_ -= w.command.size();
   if (!w.has_room()) {
     held_.erase(number);
     held_bytes_ -= w.command.size();

@@ -33,6 +33,7 @@ struct pending_write {
   bool of_member = false;                         ///< its caller is member_caller
   bool warns_of_vectors = false; ///< that were not accepted, because its caller does not see their results
   bool never_held = false;       ///< it cannot grow the state, and may make room
+  bool uses_reserve = false;     ///< It was not held only because of write_room::reserve_bytes.
   storage::work_t charge = 0;    ///< as in costly_writes; 0 while it is queued
   phase state = phase::waiting;
   /// How often the write was put into a log or sent to a leader and not refused there. While it is not 0, the
@@ -51,6 +52,9 @@ struct write_room {
   std::size_t bytes = SIZE_MAX; ///< of the commands that are not held
   std::size_t computed_bytes = SIZE_MAX;
   std::size_t held_bytes = SIZE_MAX;
+  /// So many bytes of small writes go on although there is no room, or although others are held. Then they
+  /// are held too, until a write has had room again. So they cannot keep the others waiting for ever.
+  std::size_t reserve_bytes = 0;
 };
 
 /// Bounded by count and bytes. The memory alarm stops only writes that are not proposed yet, so the computed
@@ -58,6 +62,9 @@ struct write_room {
 /// high estimates: a write beyond them is not refused but held, and later ones behind it. One owner.
 class pending_writes {
 public:
+  /// A larger write does not use write_room::reserve_bytes.
+  static constexpr std::size_t small_bytes_max = 4 << 10;
+
   pending_writes(std::size_t count_max, std::size_t bytes_max)
       : count_max_(count_max), bytes_max_(bytes_max) {}
 
@@ -103,13 +110,16 @@ private:
 
   std::uint64_t next_number(index_t committed) const;
   bool has_room_for(const pending_write& w) const;
+  bool fits_reserve(const pending_write& w) const;
   void forget(std::uint64_t number, const pending_write& w);
 
   std::size_t count_max_;
   std::size_t bytes_max_;
   write_room room_;
   std::size_t bytes_ = 0;
-  std::size_t held_bytes_ = 0; ///< of these, the writes that are queued or held
+  std::size_t held_bytes_ = 0;    ///< of these, the writes that are queued or held
+  std::size_t passing_bytes_ = 0; ///< of these, the writes that use the reserve
+  std::size_t reserve_used_ = 0;  ///< by those, and by all others since a write last had room
   storage::work_t charges_ = 0;
   std::size_t computed_bytes_ = 0; ///< of the writes that are not held
   std::set<std::uint64_t> held_;

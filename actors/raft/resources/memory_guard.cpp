@@ -19,6 +19,8 @@ constexpr unsigned reusable_percent_max = 12;
 /// How often a write is in memory at once until it is applied: as a body, a command, a log record, and in
 /// messages to the other nodes.
 constexpr unsigned copies_of_a_write = 6;
+/// With their indexes, the small writes of write_room::reserve_bytes take about one percent of the limit.
+constexpr unsigned limit_to_reserve = 1'024;
 /// Never refused for its size alone.
 constexpr std::uint64_t small_command_bytes = 64 << 10;
 
@@ -136,7 +138,8 @@ write_room memory_guard::room(std::size_t members) const {
       bytes = std::min(bytes, writable_bytes(memory_headroom(theirs, other.usage.resident_bytes),
                                              written_ - other.written));
   members = std::max<std::size_t>(members, 1); // a node that has just joined knows none
-  return {bytes / members, memory_headroom(limit, used_) / members, limit / 16};
+  return {bytes / members, memory_headroom(limit, used_) / members, limit / 16,
+          limit / limit_to_reserve / members};
 }
 
 void memory_guard::describe(node_usage& usage) const {

@@ -1,6 +1,7 @@
 #include "actors/search/change_queue.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe {
 
@@ -92,6 +93,26 @@ void change_queue::remove_if(
       return is_removed;
     });
   std::erase_if(groups_, [](const group& one) { return one.changes.empty(); });
+}
+
+void change_queue::each_run(
+    const std::function<std::string(std::string_view)>& end_of,
+    const std::function<void(const std::string&, const std::string&, const earlier_progress&)>& use) const {
+  for (const auto& one : groups_)
+    for (auto first = one.changes.begin(); first != one.changes.end();) {
+      const auto end = end_of(first->key);
+      const auto next = end.empty() ? one.changes.end() : one.changes.lower_bound(std::string_view{end});
+      use(first->key, std::prev(next)->key, one.before);
+      first = next;
+    }
+}
+
+std::vector<std::shared_ptr<const void>> change_queue::release() {
+  std::vector<std::shared_ptr<const void>> owners;
+  for (auto& one : std::exchange(groups_, {}))
+    owners.push_back(std::make_shared<const decltype(one.changes)>(std::move(one.changes)));
+  bytes_ = 0;
+  return owners;
 }
 
 } // namespace troupe

@@ -44,6 +44,13 @@ public:
   earlier_progress progress() const;
   /// Calls use(change, before) for each change, and removes those for which it returns true.
   void remove_if(const std::function<bool(const storage::key_change&, const earlier_progress&)>& use);
+  /// Calls use(first, last, before) for each run of keys of each group. The run that begins with a key has
+  /// the keys before end_of(key), or all if that is empty.
+  void each_run(
+      const std::function<std::string(std::string_view)>& end_of,
+      const std::function<void(const std::string&, const std::string&, const earlier_progress&)>& use) const;
+  /// Removes all changes at once. They are freed with the returned owners, of which each group has one.
+  std::vector<std::shared_ptr<const void>> release();
 
 private:
   /// A larger group is joined with no other, because the searches of its keys wait until it is complete.

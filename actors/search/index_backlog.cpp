@@ -41,6 +41,13 @@ std::size_t index_backlog::section_of(std::string_view key) const {
   return 2 * static_cast<std::size_t>(begun - rows.begin()) - (is_inside ? 1 : 0);
 }
 
+std::string index_backlog::end_of_section(std::size_t section) const {
+  const auto rows = collections_.rows();
+  if (section / 2 == rows.size()) return {};
+  const auto& prefix = rows[section / 2]->settings.prefix;
+  return section % 2 == 0 ? prefix : prefix_end(prefix);
+}
+
 void index_backlog::count_queues() {
   bytes_ = waiting_ = 0;
   for (const auto& one : queues_) {
@@ -73,12 +80,40 @@ void index_backlog::lose_if(
       if (keys == by_section.end() || change.key < keys->second.first || change.key > keys->second.last)
         return false;
       oldest[keys->first] = older(oldest[keys->first], before);
+      lost_bytes_ += change.cost();
       return true;
     });
   for (auto& [section, keys] : by_section)
     lost_.add({std::move(keys.first), keys.last + '\0'}, oldest.at(section));
   meetings_.clear(); // A lost range is compared with a later state than theirs.
   count_queues();
+}
+
+/// As lose_if() for all changes of one queue, in a time that does not grow with their number.
+void index_backlog::lose_queue(change_queue& queue) {
+  struct loss {
+    std::string first;
+    std::string last;
+    earlier_progress before;
+  };
+  std::map<std::size_t, loss> by_section;
+  queue.each_run(
+      [this](std::string_view key) { return end_of_section(section_of(key)); },
+      [&](const std::string& first, const std::string& last, const earlier_progress& before) {
+        auto& keys = by_section.try_emplace(section_of(first), loss{first, last, before}).first->second;
+        keys = {std::min(keys.first, first), std::max(keys.last, last), older(keys.before, before)};
+      });
+  for (auto& [section, keys] : by_section)
+    lost_.add({std::move(keys.first), keys.last + '\0'}, keys.before);
+  lost_bytes_ += queue.bytes();
+  std::ranges::move(queue.release(), std::back_inserter(to_free_));
+  meetings_.clear();
+  count_queues();
+}
+
+bool index_backlog::free_some() {
+  if (!to_free_.empty()) to_free_.pop_back();
+  return !to_free_.empty();
 }
 
 void index_backlog::use(collection_table collections,
@@ -92,7 +127,8 @@ void index_backlog::use(collection_table collections,
 }
 
 void index_backlog::lose_all() {
-  lose_if([](const std::string&, const storage::key_change&) { return true; });
+  for (auto& one : queues_)
+    lose_queue(one.second);
   std::string start;
   for (const auto& row : collections_.rows()) {
     const auto& prefix = row->settings.prefix;
@@ -101,13 +137,17 @@ void index_backlog::lose_all() {
     lost_.add({prefix, start}, fetched_);
   }
   if (!start.empty() || collections_.empty()) lost_.add({start, ""}, fetched_);
+  unknown_since_ = older(unknown_since_, fetched_);
   meetings_.clear();
 }
 
 void index_backlog::add(std::vector<storage::key_change> changes, const earlier_progress& before,
                         const change_queue::ticket& of) {
   for (auto& change : changes) {
-    if (!lost_.empty() && lost_.contains(change.key)) continue;
+    if (!lost_.empty() && lost_.contains(change.key)) {
+      lost_bytes_ += change.cost();
+      continue;
+    }
     auto& queue = queues_[queue_of(change.key)];
     const auto bytes = queue.bytes();
     waiting_ += queue.empty() ? 1 : 0;
@@ -121,9 +161,8 @@ void index_backlog::add(std::vector<storage::key_change> changes, const change_q
   add(std::move(changes), fetched_, of);
   // The portion of a scan is small, but may be one value of any size. Losing it would only fetch it again.
   while (!of && bytes_ > limits_.bytes_max) {
-    const auto largest =
-        std::ranges::max_element(queues_, {}, [](const auto& one) { return one.second.bytes(); })->first;
-    lose_if([&](const std::string& queue, const storage::key_change&) { return queue == largest; });
+    lose_queue(
+        std::ranges::max_element(queues_, {}, [](const auto& one) { return one.second.bytes(); })->second);
     ++overflows_;
   }
 }
@@ -131,6 +170,10 @@ void index_backlog::add(std::vector<storage::key_change> changes, const change_q
 void index_backlog::add_compared(const key_ranges::range& keys, std::vector<storage::key_change> states,
                                  const change_queue::ticket& of) {
   add(std::move(states), older(lost_.remove(keys), fetched_), of);
+  if (lost_.empty()) {
+    lost_bytes_ = 0;
+    unknown_since_ = nullptr;
+  }
   compared_last_ = keys.end;
   is_comparing_ = true;
   meetings_.clear();
@@ -230,10 +273,6 @@ index_progress index_backlog::progress() const {
   for (const auto& one : queues_)
     oldest = older(oldest, one.second.progress());
   return capped(oldest);
-}
-
-index_t index_backlog::queued_upto() const {
-  return older(lost_.progress_of({}), fetched_)->applied;
 }
 
 bool index_backlog::is_whole(const key_ranges& keys, meeting& kept) {

@@ -57,6 +57,8 @@ public:
   bool has_lost(const key_ranges::range& keys) const { return lost_.progress_of(keys) != nullptr; }
   /// How often a queue has been dropped for its size.
   std::uint64_t overflows() const { return overflows_; }
+  /// Frees one group of the changes of dropped queues. Returns whether there are more.
+  bool free_some();
 
   // Indexing.
 
@@ -79,10 +81,10 @@ public:
   /// All changes of these keys up to here are indexed.
   index_progress progress_of(const key_ranges& keys) const;
   index_progress progress() const;
-  /// Each change up to this entry is indexed, or is among bytes().
-  index_t queued_upto() const;
-  /// The sum of key_change::cost() in all queues.
-  std::size_t bytes() const { return bytes_; }
+  /// Each change up to this entry is indexed, or is among unindexed_bytes().
+  index_t counted_upto() const { return older(unknown_since_, fetched_)->applied; }
+  /// The sum of key_change::cost() in all queues. While keys are lost, their changes count too.
+  std::size_t unindexed_bytes() const { return bytes_ + lost_bytes_; }
   /// Whether the index has these keys as they were at one moment. If not, that comes by itself or with the
   /// meeting that this sets, which the caller keeps until its search begins.
   bool is_whole(const key_ranges& keys, meeting& kept);
@@ -95,11 +97,14 @@ private:
   bool has_keys_among(const std::string& queue, const key_ranges& keys) const;
   /// Numbers the collections and the gaps between them, in the order of the keys.
   std::size_t section_of(std::string_view key) const;
+  /// Empty: it is the last one.
+  std::string end_of_section(std::size_t section) const;
   earlier_progress oldest_of(const key_ranges& keys) const;
   index_progress capped(const earlier_progress& oldest) const;
   void add(std::vector<storage::key_change> changes, const earlier_progress& before,
            const change_queue::ticket& of);
   void lose_if(const std::function<bool(const std::string&, const storage::key_change&)>& is_lost);
+  void lose_queue(change_queue& queue);
   void count_queues();
 
   backlog_limits limits_;
@@ -113,10 +118,13 @@ private:
   std::uint64_t added_bytes_ = 0; ///< of all changes so far
   index_t begun_before_; ///< as change_queue::begun(), of all queues before the collections last changed
   lost_ranges lost_;
+  std::size_t lost_bytes_ = 0; ///< of the changes that were dropped or ignored since `lost_` was last empty
+  earlier_progress unknown_since_; ///< Likewise; from here on, changes were lost without being seen.
   std::optional<std::string> compared_last_; ///< the end of the last portion that was compared
   bool is_comparing_ = false; ///< An open group has compared keys, so no queue can stop before its end.
   std::vector<std::weak_ptr<const meeting_point>> meetings_;
   std::uint64_t overflows_ = 0;
+  std::vector<std::shared_ptr<const void>> to_free_;
 };
 
 } // namespace troupe

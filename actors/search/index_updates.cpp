@@ -89,6 +89,7 @@ void index_updates::add(storage::change_batch& batch, const std::optional<planne
   if (!had_lost && (backlog.overflows() != overflows || (batch.behind && !batch.is_of_snapshot)))
     spdlog::warn(
         "indexer: too many changes wait to be indexed; comparing their keys with the key space instead");
+  if (batch.behind || backlog.overflows() != overflows) free_dropped();
   is_fetching_ = !batch.complete;
   if (!scan) return;
   auto found = std::move(batch.scanned).value_or(storage::scanned_values{});
@@ -99,6 +100,10 @@ void index_updates::add(storage::change_batch& batch, const std::optional<planne
     backlog.add(std::move(found.items), ticket);
   else
     add_compared(scan->keys, std::move(found), ticket);
+}
+
+void index_updates::free_dropped() {
+  if (context_.backlog.free_some()) context_.later([this] { free_dropped(); });
 }
 
 void index_updates::close(index_progress reached) {
@@ -204,8 +209,8 @@ bool index_updates::end_portion(search::catalog& index) {
 
 void index_updates::report_backlog() {
   auto& memory = *context_.options().memory;
-  memory.queued_bytes = context_.backlog.bytes();
-  memory.fetched = context_.backlog.queued_upto().value;
+  memory.queued_bytes = context_.backlog.unindexed_bytes();
+  memory.fetched = context_.backlog.counted_upto().value;
   if (congested_.empty() && context_.backlog.empty()) return;
   auto now = context_.backlog.congested();
   if (now == congested_) return;

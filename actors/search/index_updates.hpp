@@ -57,6 +57,7 @@ private:
 
   void add_compared(const key_ranges::range& asked, storage::scanned_values found,
                     const change_queue::ticket& ticket);
+  void free_dropped();
   void step_later(const std::string& queue);
   void step(const std::string& queue);
   bool is_long(const std::string& queue) const;

@@ -48,6 +48,17 @@ protected:
   std::uint64_t last = 0;
 };
 
+TEST_F(index_backlog_test, changes_that_were_never_seen_are_not_counted_until_all_keys_are_compared) {
+  fetch({"a/1"});
+  backlog.lose_all();
+  fetch({"b/1"});
+  while (const auto lost = backlog.next_lost()) {
+    EXPECT_EQ(backlog.counted_upto().value, 1U);
+    backlog.add_compared(*lost, {}, {});
+  }
+  EXPECT_EQ(backlog.counted_upto().value, 2U);
+}
+
 TEST_F(index_backlog_test, a_search_waits_only_for_the_changes_of_the_keys_that_it_reads) {
   fetch({"a/1"});
   fetch({"b/1"});
@@ -153,6 +164,26 @@ TEST_F(index_backlog_test, an_overflow_costs_only_its_own_collection_a_compariso
   EXPECT_EQ(reached({"a/"}), 1U) << "what was compared is not indexed yet";
   index("a/");
   EXPECT_EQ(reached({""}), 3U);
+}
+
+TEST_F(index_backlog_test,
+       an_overflow_outside_of_collections_spares_those_between_and_frees_a_group_at_a_time) {
+  fetch({"1", "a", "a0", "c"});
+  fetch({"a/1"});
+  backlog.take("", 1); // A group that has begun is joined with no other.
+  fetch_many("a9", 200);
+  EXPECT_EQ(backlog.bytes_in(""), 0U);
+  EXPECT_EQ(index("a/"), 1U);
+  EXPECT_EQ(reached({"1", "a/", "b/"}), 3U);
+  EXPECT_EQ(reached({"a9299"}), 0U);
+  names lost;
+  while (const auto next = backlog.next_lost()) {
+    lost.insert(lost.end(), {next->start, next->end.substr(0, next->end.size() - 1)});
+    backlog.add_compared(*next, {}, {});
+  }
+  EXPECT_EQ(lost, (names{"a", "a", "a0", "a9299", "c", "c"}));
+  EXPECT_TRUE(backlog.free_some());
+  EXPECT_FALSE(backlog.free_some());
 }
 
 } // namespace

@@ -94,14 +94,15 @@ TEST_F(indexer_backlog, the_node_learns_how_many_bytes_wait_to_be_indexed) {
   EXPECT_EQ(memory->queued_bytes, 0U);
 }
 
-TEST_F(indexer_backlog, changes_that_were_lost_do_not_count_as_fetched) {
+TEST_F(indexer_backlog, changes_that_were_lost_count_as_unindexed_until_their_keys_are_compared) {
   start({.bytes_max = 40'000});
   import_records();
   apply(putting_text("small/2", "word"));
   search("small");
-  EXPECT_LT(memory->fetched, last - 1);
-  s.run();
   EXPECT_EQ(memory->fetched, last);
+  EXPECT_GT(memory->queued_bytes, imported * 100);
+  s.run();
+  EXPECT_EQ(memory->queued_bytes, 0U);
 }
 
 TEST_F(indexer_backlog, a_new_engine_does_not_take_over_without_the_values_whose_changes_were_lost) {

@@ -2,6 +2,7 @@
 
 #include "base/deliberate_bug.hpp"
 #include "search/engine/catalog_files.hpp"
+#include "search/engine/catalog_selection.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -219,11 +220,16 @@ void index_follower::receive(storage::change_batch& batch, bool keeps,
   if (batch.embedding.id == embedding_.id &&
       batch.collections.version() == context_.index().table().version() && batch.dropped.empty())
     return follow(batch, keeps, scan);
-  context_.change(in_this_start<search::catalog&>(
-      [this, keeps, scan, arrived = std::move(batch)](search::catalog& index) mutable {
-        use_settings(index, arrived);
-        follow(arrived, keeps, scan);
-      }));
+  auto spares = [this, has_same_model = batch.embedding.id == embedding_.id,
+                 next = batch.collections](const search::part_set& read) {
+    return has_same_model && are_steady(context_.index(), read, next);
+  };
+  context_.rearrange(in_this_start<search::catalog&>(
+                         [this, keeps, scan, arrived = std::move(batch)](search::catalog& index) mutable {
+                           use_settings(index, arrived);
+                           follow(arrived, keeps, scan);
+                         }),
+                     std::move(spares));
   advanced_(); // Stale searches do not wait while a slow one holds that change up.
 }
 

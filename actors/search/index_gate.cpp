@@ -28,6 +28,11 @@ void index_gate::change(std::function<void()> action, changed_parts parts) {
   proceed();
 }
 
+void index_gate::rearrange(std::function<void()> action, spares_parts spares) {
+  changes_.push_back({++last_, std::move(action), part_set::all, std::move(spares)});
+  proceed();
+}
+
 void index_gate::next_turn(reader who, std::function<void(bool)> answer, std::optional<part_set> parts) {
   auto& one = readers_.at(who);
   if (!may_go_on(one) || (one.is == kind::quick && !has_slow_room())) return answer(false);
@@ -99,7 +104,7 @@ bool index_gate::may_change(const waiting_change& one) const {
   if (readers_.empty() && waiting_.empty()) return true;
   const auto parts = one.parts();
   for (const auto& [who, open] : readers_)
-    if (!(open.is == kind::saver && open.answer) && open.parts.overlaps(parts)) return false;
+    if (!(open.answer && may_pause_for(open, one)) && open.parts.overlaps(parts)) return false;
   if (way_of(one.number, parts) == way::blocked) return false;
   for (auto next = waiting_.begin(); next != waiting_.end() && next->number < one.number; ++next)
     if (const auto read = next->what.parts();
@@ -117,10 +122,17 @@ bool index_gate::make_a_change() {
   return true;
 }
 
-bool index_gate::is_held(const part_set& parts, bool counts_saver) const {
+/// A search that passes a change has to go on, because that change, and all behind it, may wait for its end.
+bool index_gate::may_pause_for(const open_reader& reader, const waiting_change& change) {
+  return reader.is == kind::saver ||
+         (reader.is == kind::slow && !reader.passes && change.spares && change.spares(reader.parts));
+}
+
+bool index_gate::is_held(const waiting_change& change, const part_set& parts, bool counts_saver) const {
   return std::ranges::any_of(readers_, [&](const auto& entry) {
     const auto& one = entry.second;
-    const bool is_long = one.is == kind::writer || (one.is == kind::slow && !one.passes) ||
+    const bool is_long = one.is == kind::writer ||
+                         (one.is == kind::slow && !one.passes && !may_pause_for(one, change)) ||
                          (one.is == kind::saver && counts_saver && !one.answer);
     return is_long && one.parts.overlaps(parts);
   });
@@ -138,7 +150,7 @@ index_gate::way index_gate::way_of(arrival number, const part_set& parts) const 
   for (auto next = changes_.begin(); next != changes_.end() && next->number < number; ++next) {
     const auto changed = next->parts();
     if (!changed.overlaps(parts)) continue;
-    if (!is_held(changed)) return way::blocked;
+    if (!is_held(*next, changed)) return way::blocked;
     found = way::passes;
   }
   return found;
@@ -165,8 +177,15 @@ bool index_gate::begin_one(std::deque<waiting_search>& from, kind as) {
 bool index_gate::resume_search() {
   const auto slow_turns = slow_ - paused_searches_.size();
   if (paused_searches_.empty() || (slow_turns != 0 && slow_turns + quick_ >= threads_)) return false;
-  auto& one = readers_.at(paused_searches_.front());
-  paused_searches_.pop_front();
+  const auto stays_paused = [this](reader who) {
+    return std::ranges::any_of(changes_, [&](const waiting_change& change) {
+      return may_pause_for(readers_.at(who), change) && !is_held(change, change.parts());
+    });
+  };
+  const auto next = std::ranges::find_if_not(paused_searches_, stays_paused);
+  if (next == paused_searches_.end()) return false;
+  auto& one = readers_.at(*next);
+  paused_searches_.erase(next);
   const bool goes_on = !closed_ && may_go_on(one) && one.of.what.is_wanted();
   ++one.turns;
   std::exchange(one.answer, nullptr)(goes_on);
@@ -180,7 +199,7 @@ bool index_gate::resume_saver() {
   const bool is_wanted = one.of.what.is_wanted();
   const auto comes_first = [&](const waiting_change& change) {
     const auto changed = change.parts();
-    return changed.overlaps(one.parts) && !is_held(changed, false);
+    return changed.overlaps(one.parts) && !is_held(change, changed, false);
   };
   if (is_wanted && (has_writer(one.parts) || std::ranges::any_of(changes_, comes_first))) return false;
   paused_savers_.pop_front();

@@ -3,7 +3,8 @@
 // Decides who reads the index, and when it changes. Readers are searches and the saver; they run on other
 // threads, in turns of a few milliseconds. A part of the index changes only while no search that reads it is
 // open, and the saver is between two turns or writes another part. A change may go on on another thread as a
-// writer, which keeps all others out of its parts. Decision 30 gives the reasons for the rules.
+// writer, which keeps all others out of its parts. The arrangement of the parts changes between the turns of
+// the slow searches that it does not concern. Decision 30 gives the reasons for the rules.
 
 #include "search/engine/part_set.hpp"
 
@@ -34,6 +35,8 @@ public:
   };
   /// Returns the parts that a change would touch if it were made now. Must not call the gate.
   using changed_parts = std::function<part_set()>;
+  /// Returns whether a change would leave these parts as they are. Must not call the gate.
+  using spares_parts = std::function<bool(const part_set&)>;
 
   /// A slow search is one that needs a second turn. It holds a worker and the memory of its matches.
   static constexpr std::size_t slow_per_thread = 4;
@@ -54,6 +57,9 @@ public:
   reader add_writer(part_set parts);
   /// Calls the function when nobody reads these parts. A change does not wait for one of other parts.
   void change(std::function<void()> action, changed_parts parts = part_set::all);
+  /// As change() of all parts, but a slow search whose parts it spares stays open, and only pauses between
+  /// two turns.
+  void rearrange(std::function<void()> action, spares_parts spares);
 
   /// The reader has used up its turn. answer(false): it has to give up. The saver may name other parts for
   /// its next turns.
@@ -86,6 +92,7 @@ private:
     arrival number;
     std::function<void()> action;
     changed_parts parts;
+    spares_parts spares = {}; ///< null: it is no rearrangement
   };
   struct open_reader {
     kind is;
@@ -100,8 +107,10 @@ private:
 
   bool make_a_change();
   bool may_change(const waiting_change& one) const;
-  /// Whether a change of these parts has to wait long, so that later searches may pass it.
-  bool is_held(const part_set& parts, bool counts_saver = true) const;
+  /// Whether the reader may stay open during the change, if it is between two turns.
+  static bool may_pause_for(const open_reader& reader, const waiting_change& change);
+  /// Whether a change, which has these parts, has to wait long, so that later searches may pass it.
+  bool is_held(const waiting_change& change, const part_set& parts, bool counts_saver = true) const;
   bool has_writer(const part_set& parts) const;
   way way_of(arrival number, const part_set& parts) const;
   bool begin_one(std::deque<waiting_search>& from, kind as);

@@ -1,5 +1,7 @@
 #include "actors/search/indexer_context.hpp"
 
+#include "search/engine/catalog_selection.hpp"
+
 namespace troupe {
 
 namespace {
@@ -14,13 +16,19 @@ std::shared_ptr<const indexer_options> completed(indexer_options options) {
 indexer_context::indexer_context(indexer_pointer self, indexer_options options)
     : self_(self), options_(completed(std::move(options))), gate_(options_->threads) {}
 
+std::function<void()> indexer_context::on_index(change_action action) {
+  return [this, action = std::move(action)] {
+    const auto held = index_; // the action may replace it
+    action(*held);
+  };
+}
+
 void indexer_context::change(change_action action, index_gate::changed_parts parts) {
-  gate_.change(
-      [this, action = std::move(action)] {
-        const auto held = index_; // the action may replace it
-        action(*held);
-      },
-      std::move(parts));
+  gate_.change(on_index(std::move(action)), std::move(parts));
+}
+
+void indexer_context::rearrange(change_action action, index_gate::spares_parts spares) {
+  gate_.rearrange(on_index(std::move(action)), std::move(spares));
 }
 
 void indexer_context::do_work(bool is_long, const search::part_set& parts, const change_action& work,
@@ -76,14 +84,16 @@ void indexer_context::want_merge(const search::part_set& among, bool is_long) {
   }
   want_step();
   if (!index_->can_settle() || std::exchange(is_settling_, true)) return;
-  later([this] {
-    change([this](search::catalog& index) {
-      is_settling_ = false;
-      if (index.can_settle()) index.settle();
-      want_merge();
-      on_settled();
-    });
-  });
+  const auto settle = [this](search::catalog& index) {
+    is_settling_ = false;
+    if (index.can_settle()) index.settle();
+    want_merge();
+    on_settled();
+  };
+  const auto spares = [this](const search::part_set& read) {
+    return are_steady(*index_, read, index_->table());
+  };
+  later([=, this] { rearrange(settle, spares); });
 }
 
 search::engine::sizes indexer_context::size() const {

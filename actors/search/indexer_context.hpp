@@ -42,6 +42,8 @@ public:
   /// The only way to change the index: the action is called when nobody reads these parts, which may be at
   /// once.
   void change(change_action action, index_gate::changed_parts parts = search::part_set::all);
+  /// As change(), for index_gate::rearrange().
+  void rearrange(change_action action, index_gate::spares_parts spares);
   /// Call it from a change of these parts. Calls `work` and then `then`, as long_changes::run() does if
   /// the work is long, and otherwise at once.
   void do_work(bool is_long, const search::part_set& parts, const change_action& work,
@@ -65,6 +67,7 @@ public:
   std::function<void(key_ranges)> on_congestion = [](const key_ranges&) {}; ///< as in index_congestion
 
 private:
+  std::function<void()> on_index(change_action action);
   void want_step();
   void merge(const std::string& name, bool is_long);
 

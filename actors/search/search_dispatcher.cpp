@@ -215,6 +215,7 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
     return false;
   const auto& rights = *follower_.access().rights_of(asked.caller);
   job.readable = rights.read;
+  job.collections = job.index->table();
   auto then = [this, s, reader = job.reader, mistyped_of = job.mistyped_of, user = rights.user,
                readable = asked.request.paged ? rights.read : key_ranges{}](search_job_end& end) {
     if (end.gave_up && !is_overdue(s->asked)) {

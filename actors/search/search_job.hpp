@@ -39,6 +39,8 @@ struct search_job {
   /// embedded.
   std::optional<std::size_t> mistyped_of = {};
   bool sees_all_collections = false; ///< for a listing
+  /// Those of the index when the job began. It keeps them alive, because they may change between two turns.
+  collection_table collections = {};
 };
 
 /// The worker sends a result to the client's sink itself, unless it needs a cursor or is a listing.

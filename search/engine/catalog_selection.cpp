@@ -70,6 +70,17 @@ part_set parts_read_by(const catalog& from, const search_request& request, const
   return read;
 }
 
+bool are_steady(const catalog& from, const part_set& parts, const collection_table& next) {
+  // A new collection takes its keys from rest(), and a search that names an unknown one reads that part.
+  if (parts.contains(from.rest().name())) return false;
+  const auto& rebuild = from.running_rebuild();
+  return std::ranges::all_of(parts.names(), [&](const std::string& prefix) {
+    const auto& one = from.part_around(prefix);
+    return one.of && next.of_key(prefix) == one.of.get() && one.foreign.empty() && from.is_built(*one.of) &&
+           !(rebuild && rebuild->at.prefix == prefix);
+  });
+}
+
 std::vector<selected_part> select_parts(const catalog& from, const key_ranges& keys) {
   std::vector<selected_part> found;
   for (const auto* in : from.parts_with(keys)) {

@@ -28,6 +28,9 @@ key_ranges keys_read_by(const catalog& from, const search_request& request, cons
 /// Returns the parts that the functions of catalog_search.hpp read for a search, if nothing changes before.
 /// If some of them are lent, there may be more when those are back.
 part_set parts_read_by(const catalog& from, const search_request& request, const key_ranges& readable);
+/// Whether catalog::use(next), catalog::settle() and catalog::drop_vectors() leave these parts as they are. A
+/// search that reads only them then finds the same if it is interrupted by such calls.
+bool are_steady(const catalog& from, const part_set& parts, const collection_table& next);
 
 /// Leaves out the keys that another part has taken over.
 key_ranges without_hidden(const catalog& from, const catalog_part& in, key_ranges keys);

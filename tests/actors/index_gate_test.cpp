@@ -32,6 +32,10 @@ protected:
   void change(const part_set& parts = part_set::all()) {
     gate.change([this] { note("change"); }, [parts] { return parts; });
   }
+  void rearrange(const part_set& touched) {
+    gate.rearrange([this] { note("rearrange"); },
+                   [touched](const part_set& read) { return !read.overlaps(touched); });
+  }
   /// A change that goes on on another thread until end().
   void write(const std::string& name, const part_set& parts) {
     const auto begin = [this, name, parts] {
@@ -105,6 +109,30 @@ TEST_F(index_gate_test, a_change_waits_only_for_the_searches_of_its_own_collecti
   EXPECT_EQ(happened(), "change elsewhere");
   end("slow");
   EXPECT_EQ(happened(), "change");
+}
+
+TEST_F(index_gate_test, a_collection_changes_its_settings_between_two_turns_of_a_slow_search_elsewhere) {
+  search("slow", part_set{"books/"});
+  next_turn("slow");
+  change(part_set{"books/"});
+  rearrange(part_set{"shop/"});
+  search("later", part_set{"films/"});
+  EXPECT_EQ(happened(), "slow slow+");
+  next_turn("slow");
+  EXPECT_EQ(happened(), "rearrange later slow+");
+}
+
+TEST_F(index_gate_test, slow_searches_go_on_while_new_settings_wait_for_one_of_their_own_collection) {
+  search("own", part_set{"shop/"});
+  next_turn("own");
+  search("other", part_set{"books/"});
+  next_turn("other");
+  rearrange(part_set{"shop/"});
+  next_turn("own");
+  next_turn("other");
+  EXPECT_EQ(happened(), "own own+ other other+ own+");
+  end("own");
+  EXPECT_EQ(happened(), "rearrange other+");
 }
 
 TEST_F(index_gate_test, the_searches_that_have_come_during_a_change_all_begin_before_the_next_one) {
@@ -231,14 +259,26 @@ public:
 
   void add_search() {
     ++open_;
-    const auto begin = [this, turns = below(3) == 0 ? below(8) : 0](index_gate::reader reader, bool) {
+    const auto parts = any_parts();
+    const auto begin = [this, parts, turns = below(3) == 0 ? below(8) : 0](index_gate::reader reader, bool) {
       EXPECT_FALSE(writer_);
-      searches_.insert(reader);
+      searches_.emplace(reader, parts);
       EXPECT_LE(searches_.size(), threads * (1 + index_gate::slow_per_thread));
       running_.push_back({reader, turns});
       return true;
     };
-    gate_.add_search({begin, [] { return true; }});
+    gate_.add_search({begin, [] { return true; }, {}, [parts] { return parts; }});
+  }
+  void add_rearrangement() {
+    ++open_;
+    const auto touched = any_parts();
+    const auto action = [this, touched] {
+      EXPECT_TRUE(running_.empty());
+      for (const auto& open : searches_)
+        EXPECT_FALSE(open.second.overlaps(touched));
+      --open_;
+    };
+    gate_.rearrange(action, [touched](const auto& read) { return !read.overlaps(touched); });
   }
   void add_change() {
     ++open_;
@@ -281,9 +321,13 @@ private:
     bool is_refused = false;
   };
 
+  index_gate::part_set any_parts() {
+    return below(4) == 0 ? index_gate::part_set::all() : index_gate::part_set{std::to_string(below(3))};
+  }
+
   std::mt19937_64 random_{test_seed()};
   index_gate gate_{threads};
-  std::set<index_gate::reader> searches_;
+  std::map<index_gate::reader, index_gate::part_set> searches_;
   std::optional<index_gate::reader> writer_;
   std::vector<turn> running_;
   std::size_t open_ = 0;
@@ -296,6 +340,7 @@ TEST(index_gate, nobody_reads_during_a_change_and_everything_ends) {
     for (int i = 0; i < 200; ++i) {
       if (all.below(load) == 0) all.add_search();
       if (all.below(30) == 0) all.add_change();
+      if (all.below(30) == 0) all.add_rearrangement();
       all.end_a_turn();
     }
     while (all.end_a_turn()) {

@@ -5,6 +5,7 @@
 #include "tests/actors/search_samples.hpp"
 
 #include <filesystem>
+#include <set>
 
 namespace troupe::test::indexer_threads_tests {
 namespace {
@@ -124,6 +125,34 @@ TEST_F(indexer_threads, a_collection_is_searched_while_another_changes_and_both_
     pass(100'000);
     for (int i = 0; i < 10; ++i)
       ASSERT_EQ(std::get<search_result>(next_answer()).total, 100U);
+  }
+}
+
+TEST_F(indexer_threads, slow_searches_find_all_while_another_collection_comes_and_changes_and_goes) {
+  const auto apply = [this](const command& c) {
+    caf::anon_send(storage, apply_batch{{entry_of(++entries, encode_command(c))}});
+  };
+  apply({{}, {}, raise_feature_level{feature_level_newest}});
+  apply({{}, {}, collection_change{"slow", {{.prefix = "k"}}}});
+  apply(putting_text("q", "running"));
+  options.turns = {100, 100, 1'000};
+  start();
+  auto slow = words("first common");
+  slow.collection = "slow";
+  auto elsewhere = words("running");
+  elsewhere.prefix = "q";
+  for (const auto* language : {"german", "", "english", "french", ""}) {
+    ask(slow, 8);
+    if (*language == '\0')
+      apply({{}, {}, collection_change{"other", std::nullopt}});
+    else
+      apply({{}, {}, collection_change{"other", {{.prefix = "q", .language = language}}}});
+    ask(elsewhere);
+    std::multiset<std::uint64_t> totals;
+    for (int i = 0; i < 9; ++i)
+      totals.insert(std::get<search_result>(next_answer()).total);
+    EXPECT_EQ(totals.count(values), 8U);
+    EXPECT_EQ(totals.count(1), 1U);
   }
 }
 

@@ -1,6 +1,7 @@
 // The engines of collections: their settings, searches over several of them, and rebuilds.
 
 #include "catalog_support.hpp"
+#include "search/engine/catalog_selection.hpp"
 #include "tests/seed.hpp"
 #include "tests/support/fault_file.hpp"
 
@@ -25,6 +26,28 @@ TEST(catalog, a_collection_has_its_own_dictionary) {
   EXPECT_EQ(s.find("dres", "shop"), keys{"shop/1"});
   EXPECT_EQ(s.find("dres"), keys{"reviews/1"});
   EXPECT_EQ(s.find("", "shop"), keys{"shop/1"});
+}
+
+TEST(catalog, a_collection_is_steady_while_others_are_changed_and_rebuilt) {
+  store s;
+  for (const auto* name : {"books", "films", "shop"})
+    s.add_collection(name, {}, {R"({"title":"dress"})"});
+  auto next = s.table;
+  std::vector<std::string> embed_anew;
+  next.apply({"shop", {{.prefix = "shop/", .language = "german"}}}, index_t{++s.entries}, embed_anew);
+  next.apply({"films", std::nullopt}, index_t{++s.entries}, embed_anew);
+  const auto steady = [&] {
+    keys found;
+    for (const auto* name : {"", "books/", "films/", "shop/"})
+      if (are_steady(s.index, part_set{name}, next)) found.emplace_back(name);
+    return found;
+  };
+  EXPECT_EQ(steady(), keys{"books/"});
+  s.index.use(next);
+  EXPECT_EQ(steady(), keys{"books/"});
+  s.settle();
+  EXPECT_EQ(steady(), (keys{"books/", "shop/"}));
+  EXPECT_FALSE(are_steady(s.index, part_set::all(), next));
 }
 
 TEST(catalog, fields_weights_language_synonyms_and_tie_break_are_those_of_the_collection) {

@@ -16,7 +16,7 @@ from .stores import Nodes, Store, System, connected
 from .wire import Failure
 
 PREPARATION_SECONDS = 1_200
-WORK_SECONDS, WORK_SECONDS_FOR_SEVERAL = 300, 1_200  # After these, the work counts as unfinished.
+WORK_SECONDS, WORK_SECONDS_FOR_SEVERAL = 300, 600  # After these, the work counts as unfinished.
 RECOVERY_SECONDS = 120
 WARM_UP_SECONDS = 1
 WINDOW_SECONDS_MIN = 2  # The small clients are measured for so long even if the work ends earlier.

@@ -109,6 +109,11 @@ void index_backlog::lose_queue(change_queue& queue) {
   std::ranges::move(queue.release(), std::back_inserter(to_free_));
   meetings_.clear();
   count_queues();
+  // No queue may keep a change of a lost key, and this one may lie within the keys of a collection.
+  const auto outside = queues_.find(outside_of_collections);
+  if (outside != queues_.end() && !synonyms_key_.empty() && lost_.contains(synonyms_key_) &&
+      outside->second.progress_of(key_ranges::union_of({{synonyms_key_, synonyms_key_ + '\0'}})))
+    lose_if([this](const std::string&, const storage::key_change& one) { return one.key == synonyms_key_; });
 }
 
 bool index_backlog::free_some() {

@@ -186,5 +186,13 @@ TEST_F(index_backlog_test,
   EXPECT_FALSE(backlog.free_some());
 }
 
+TEST_F(index_backlog_test, a_change_of_the_synonyms_is_dropped_if_their_key_is_lost_with_a_collection) {
+  backlog = index_backlog{{.bytes_max = 100'000}, "a/150s", collections_at({"a/"})};
+  fetch({"a/150s", "outside"});
+  fetch_many("a/", 200);
+  EXPECT_EQ(index(""), 1U) << "a deletion of the synonyms would be ignored, and this change would outlast it";
+  EXPECT_EQ(reached({"a/150s"}), 0U);
+}
+
 } // namespace
 } // namespace troupe::test::index_backlog_tests

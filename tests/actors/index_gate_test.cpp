@@ -259,7 +259,7 @@ public:
 
   void add_search() {
     ++open_;
-    const auto parts = any_parts();
+    auto parts = any_parts();
     const auto begin = [this, parts, turns = below(3) == 0 ? below(8) : 0](index_gate::reader reader, bool) {
       EXPECT_FALSE(writer_);
       searches_.emplace(reader, parts);

@@ -175,6 +175,16 @@ TEST_F(memory_limit_test, behind_one_collection_that_lags_only_what_the_indexer_
   EXPECT_FALSE(n1.answer_to(10));
 }
 
+TEST_F(memory_limit_test, overwritten_values_take_no_room_although_the_indexer_lags) {
+  memory->indexed = 0;
+  for (std::uint64_t id = 1; id <= 9; ++id) {
+    put(id, percent);
+    n1.ctx.facts.history_bytes = n1.ctx.facts.history_bytes_ever = n1.ctx.facts.logical_bytes;
+    apply();
+  }
+  EXPECT_TRUE(is_applied(9));
+}
+
 TEST_F(memory_limit_test, small_puts_pass_those_that_wait_for_the_indexer_until_their_reserve_is_used_up) {
   memory->indexed = 0;
   put(1, 7 * percent);

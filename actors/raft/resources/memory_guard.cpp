@@ -39,9 +39,11 @@ memory_guard::memory_guard(const raft_options& options, const storage_facts& fac
 }
 
 /// Each of the three is an upper bound. The first stays high while one collection lags, whatever was written
-/// to the others. The second also counts the values of a rebuild.
+/// to the others. The second also counts the values of a rebuild. Both count each version of a key that is
+/// written again and again, although only the newest stays in the index.
 std::uint64_t memory_guard::unindexed_bytes() const {
-  return std::min({written_ - indexed_, written_ - fetched_ + queued_, facts_->logical_bytes});
+  return std::min(
+      {written_ - indexed_, written_ - fetched_ + queued_, facts_->logical_bytes - facts_->history_bytes});
 }
 
 void memory_guard::judge() {

@@ -14,6 +14,7 @@ from .trial import Result
 BySystem = Mapping[str, Figures]
 
 UNKNOWN = "–"
+LOG_LINES_SHOWN = 12
 TURNS_SHOWN = 5
 
 
@@ -39,6 +40,7 @@ def notes(result: Result) -> list[str]:
     """What went wrong in one measurement, and its longest turns."""
     lines = [*result.problems, *(f"{name}: {one.failed} failed, the first with {one.first_failure}"
                                  for name, one in result.clients.items() if one.failed)]
+    lines += result.leadership[:LOG_LINES_SHOWN]
     if longest := sorted(result.turns, key=lambda actor: -result.turns[actor])[:TURNS_SHOWN]:
         lines.append("longest turns, ms (before the load): " + ", ".join(
             f"{actor} {_exact(result.turns[actor] * 1000)} ({_exact(result.turns_before.get(actor, 0) * 1000)})"

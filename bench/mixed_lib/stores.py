@@ -17,6 +17,7 @@ from .wire import Peer
 
 OURS, RELEASE, ETCD = "troupe", "0.5.0", "etcd"
 DISCARDED = re.compile(rb"indexer: .*(rebuilding the index|the indexes do not fit)")
+LEADERSHIP = re.compile(r" (raft: |link: down|slow turn: actor=(raft|peer_link))")
 LONGEST_TURN = re.compile(r'^troupe_actor_longest_turn_seconds\{actor="([^"]+)"\} (\S+)$', re.MULTILINE)
 
 
@@ -42,6 +43,11 @@ class Store:
     def discarded_indexes(self) -> int:
         return sum(len(DISCARDED.findall(log.read_bytes())) for log in self.logs)
 
+    def leadership_lines(self) -> set[str]:
+        """The lines of all logs that can explain an election, each followed by the name of its log."""
+        return {f"{line} ({log.name})" for log in self.logs for line in log.read_text(errors="replace").splitlines()
+                if LEADERSHIP.search(line)}
+
 
 @contextlib.contextmanager
 def started(system: System, folder: Path, with_model: bool) -> Iterator[Store]:
@@ -51,7 +57,7 @@ def started(system: System, folder: Path, with_model: bool) -> Iterator[Store]:
         return
     with contextlib.ExitStack() as stack:
         settings = stack.enter_context(model.settings()) if with_model else {}
-        nodes = stack.enter_context(Troupe(folder, settings, system.path)).cluster.nodes
+        nodes = stack.enter_context(Troupe(folder, {**settings, "log": {"level": "info"}}, system.path)).cluster.nodes
         yield Store(system, [node.http_port for node in nodes], [f"127.0.0.1:{node.peer_port}" for node in nodes],
                     [node.log_path for node in nodes])
 

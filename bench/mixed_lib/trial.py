@@ -37,6 +37,7 @@ class Result:
     turns_before: dict[str, float] = dataclasses.field(default_factory=dict)
     turns: dict[str, float] = dataclasses.field(default_factory=dict)
     problems: list[str] = dataclasses.field(default_factory=list)
+    leadership: list[str] = dataclasses.field(default_factory=list)  # what the nodes logged about it meanwhile
 
     def note_entry(self, seconds: float | None) -> None:
         if seconds is not None and not self.entry_ms >= seconds * 1000:
@@ -80,7 +81,7 @@ async def _work(store: Store, loads: Sequence[Load], clients: dict[str, Child], 
     async with connected(store) as nodes:
         async with asyncio.timeout(RECOVERY_SECONDS):
             term, result.turns_before = await nodes.find_leader(), await nodes.longest_turns()
-        discarded, began = store.discarded_indexes(), time.monotonic()
+        discarded, logged, began = store.discarded_indexes(), store.leadership_lines(), time.monotonic()
         seconds = WORK_SECONDS if len(loads) == 1 else WORK_SECONDS_FOR_SEVERAL
         await asyncio.gather(*(_finish(load, nodes, seconds, result) for load in loads))
         ended = time.monotonic()
@@ -94,6 +95,7 @@ async def _work(store: Store, loads: Sequence[Load], clients: dict[str, Child], 
         result.discarded_indexes = store.discarded_indexes() - discarded
         async with asyncio.timeout(RECOVERY_SECONDS):
             result.elections, result.turns = await nodes.find_leader() - term, await nodes.longest_turns()
+        result.leadership = sorted(store.leadership_lines() - logged)
 
 
 def measure(system: System, loads: Sequence[Load], folder: Path) -> Result:

@@ -27,14 +27,13 @@ std::string_view to_string(change_refusal why) {
 namespace {
 
 struct applier {
-  std::vector<member>& members;
+  membership& all;
+  std::vector<member>& members = all.members;
 
   std::vector<member>::iterator find(const node_id& id) const {
     return std::find_if(members.begin(), members.end(), [&](auto& m) { return m.id == id; });
   }
-  bool is_last_voter(const member& m) const {
-    return m.voter && std::count_if(members.begin(), members.end(), [](auto& x) { return x.voter; }) == 1;
-  }
+  bool is_last_voter(const member& m) const { return m.voter && all.voters() == 1; }
 
   change_refusal operator()(const add_learner& change) const {
     auto& node = change.node;
@@ -81,7 +80,7 @@ struct applier {
 } // namespace
 
 change_refusal apply_change(membership& members, const membership_change& change) {
-  return std::visit(applier{members.members}, change);
+  return std::visit(applier{members}, change);
 }
 
 } // namespace troupe::raft

@@ -56,64 +56,58 @@ void index_backlog::count_queues() {
   }
 }
 
-/// In each collection, and in each gap between two, the keys from the first such change to the last are lost.
-void index_backlog::lose_if(
-    const std::function<bool(const std::string&, const storage::key_change&)>& is_lost) {
-  struct loss {
-    std::string first;
-    std::string last;
-  };
-  std::map<std::size_t, loss> by_section;
-  for (auto& one : queues_)
-    one.second.remove_if([&](const storage::key_change& change, const earlier_progress&) {
-      if (!is_lost(one.first, change)) return false;
-      auto& keys = by_section.try_emplace(section_of(change.key), loss{change.key, change.key}).first->second;
-      if (change.key < keys.first) keys.first = change.key;
-      if (change.key > keys.last) keys.last = change.key;
-      return false;
-    });
-  if (by_section.empty()) return;
-  std::map<std::size_t, earlier_progress> oldest;
-  for (auto& one : queues_)
+void index_backlog::widen(losses& all, const std::string& first, const std::string& last,
+                          const earlier_progress& before) const {
+  auto& keys = all.try_emplace(section_of(first), loss{first, last, before}).first->second;
+  if (first < keys.first) keys.first = first;
+  if (last > keys.last) keys.last = last;
+  keys.before = older(keys.before, before);
+}
+
+/// No queue may keep a change of a lost key, so the changes within these ranges are dropped from all of them.
+void index_backlog::lose(losses all) {
+  if (all.empty()) return;
+  std::vector<key_ranges::range> ranges;
+  for (const auto& one : all)
+    ranges.push_back({one.second.first, one.second.last + '\0'});
+  const auto keys = key_ranges::union_of(ranges);
+  for (auto& one : queues_) {
+    if (!one.second.progress_of(keys)) continue;
     one.second.remove_if([&](const storage::key_change& change, const earlier_progress& before) {
-      const auto keys = by_section.find(section_of(change.key));
-      if (keys == by_section.end() || change.key < keys->second.first || change.key > keys->second.last)
-        return false;
-      oldest[keys->first] = older(oldest[keys->first], before);
+      if (!keys.contains(change.key)) return false;
+      widen(all, change.key, change.key, before);
       lost_bytes_ += change.cost();
       return true;
     });
-  for (auto& [section, keys] : by_section)
-    lost_.add({std::move(keys.first), keys.last + '\0'}, oldest.at(section));
+  }
+  auto range = ranges.begin();
+  for (const auto& one : all)
+    lost_.add(std::move(*range++), one.second.before);
   meetings_.clear(); // A lost range is compared with a later state than theirs.
   count_queues();
 }
 
-/// As lose_if() for all changes of one queue, in a time that does not grow with their number.
+void index_backlog::lose_if(
+    const std::function<bool(const std::string&, const storage::key_change&)>& is_lost) {
+  losses all;
+  for (auto& one : queues_)
+    one.second.remove_if([&](const storage::key_change& change, const earlier_progress& before) {
+      if (is_lost(one.first, change)) widen(all, change.key, change.key, before);
+      return false;
+    });
+  lose(std::move(all));
+}
+
+/// Loses all changes of one queue, in a time that does not grow with their number.
 void index_backlog::lose_queue(change_queue& queue) {
-  struct loss {
-    std::string first;
-    std::string last;
-    earlier_progress before;
-  };
-  std::map<std::size_t, loss> by_section;
-  queue.each_run(
-      [this](std::string_view key) { return end_of_section(section_of(key)); },
-      [&](const std::string& first, const std::string& last, const earlier_progress& before) {
-        auto& keys = by_section.try_emplace(section_of(first), loss{first, last, before}).first->second;
-        keys = {std::min(keys.first, first), std::max(keys.last, last), older(keys.before, before)};
-      });
-  for (auto& [section, keys] : by_section)
-    lost_.add({std::move(keys.first), keys.last + '\0'}, keys.before);
+  losses all;
+  queue.each_run([this](std::string_view key) { return end_of_section(section_of(key)); },
+                 [&](const std::string& first, const std::string& last, const earlier_progress& before) {
+                   widen(all, first, last, before);
+                 });
   lost_bytes_ += queue.bytes();
   std::ranges::move(queue.release(), std::back_inserter(to_free_));
-  meetings_.clear();
-  count_queues();
-  // No queue may keep a change of a lost key, and this one may lie within the keys of a collection.
-  const auto outside = queues_.find(outside_of_collections);
-  if (outside != queues_.end() && !synonyms_key_.empty() && lost_.contains(synonyms_key_) &&
-      outside->second.progress_of(key_ranges::union_of({{synonyms_key_, synonyms_key_ + '\0'}})))
-    lose_if([this](const std::string&, const storage::key_change& one) { return one.key == synonyms_key_; });
+  lose(std::move(all));
 }
 
 bool index_backlog::free_some() {

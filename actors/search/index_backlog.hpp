@@ -93,6 +93,14 @@ public:
   key_ranges keys_of(const std::vector<std::string>& queues) const;
 
 private:
+  /// In one collection, or in one gap between two, all keys from `first` to `last` are to be lost.
+  struct loss {
+    std::string first;
+    std::string last;
+    earlier_progress before;
+  };
+  using losses = std::map<std::size_t, loss>; ///< by section_of()
+
   const std::string& queue_of(std::string_view key) const;
   bool has_keys_among(const std::string& queue, const key_ranges& keys) const;
   /// Numbers the collections and the gaps between them, in the order of the keys.
@@ -103,6 +111,10 @@ private:
   index_progress capped(const earlier_progress& oldest) const;
   void add(std::vector<storage::key_change> changes, const earlier_progress& before,
            const change_queue::ticket& of);
+  /// Makes the loss in the section of these keys contain them.
+  void widen(losses& all, const std::string& first, const std::string& last,
+             const earlier_progress& before) const;
+  void lose(losses all);
   void lose_if(const std::function<bool(const std::string&, const storage::key_change&)>& is_lost);
   void lose_queue(change_queue& queue);
   void count_queues();

@@ -99,26 +99,6 @@ bool any_key_with(const std::string& prefix, const key_space& keys, Visit is_las
   return found;
 }
 
-/// Does add_pending() for the keys with a prefix. Neighbouring keys were often written together. Each of them
-/// then goes next to the one before it, which is several times as fast as searching for its place.
-void add_all_pending(pending_by_alias& all, const std::string& prefix, const key_space& keys,
-                     const collection_table& collections, const embedding_model& of_cluster) {
-  const embedding_model* last_model = nullptr;
-  pending_set* pending = nullptr;
-  pending_set::iterator next;
-  any_key_with(prefix, keys, [&](std::string_view key, revision_t mod_revision) {
-    const auto policy = collections.policy_of(key);
-    const auto& model = policy.model(of_cluster);
-    if (!model.nodes_make_vectors() || !policy.has_vectors()) return false;
-    if (std::exchange(last_model, &model) != &model) {
-      pending = &all[model.alias];
-      next = pending->end();
-    }
-    next = std::next(pending->insert(next, pending_slot{mod_revision, compact_key{key}}));
-    return false;
-  });
-}
-
 } // namespace
 
 struct embedding_table::content {
@@ -173,8 +153,7 @@ void embedding_table::set(model_id id, embedding_model model, const key_space& k
   all.reserve(keys.keys());
   for (history_position at; !at.done;)
     keys.walk(at, keys.revision(), keys.revision(), [&](std::string_view key, const version& v) {
-      if (collections_.embeds(key) && &model_of(key) == &state_.model)
-        all.push_back({v.mod_revision, compact_key{key}});
+      if (awaited_model(key) == &state_.model) all.push_back({v.mod_revision, compact_key{key}});
       return true;
     });
   std::sort(all.begin(), all.end(), compare_pending{});
@@ -226,7 +205,7 @@ outcome embedding_table::replace_collection(const collection_change& change, ind
         if (!stays(key)) drop(key, mod_revision, model_before(key), keys);
         return false;
       });
-    add_all_pending(content_->pending, prefix, keys, collections_, state_.model);
+    add_all_pending(prefix, keys);
   }
   // A later read view would take them for vectors of the new model.
   absl::erase_if(content_->retired, [&](const embedding_slot& slot) {
@@ -303,12 +282,37 @@ bool embedding_table::carry_over(std::string_view key, revision_t mod_revision) 
   return true;
 }
 
+const embedding_model* embedding_table::awaited_model(std::string_view key) const {
+  if (collections_.empty()) return state_.model.nodes_make_vectors() ? &state_.model : nullptr;
+  const auto policy = collections_.policy_of(key);
+  const auto& model = policy.model(state_.model);
+  return model.nodes_make_vectors() && policy.has_vectors() ? &model : nullptr;
+}
+
 void embedding_table::add_pending(std::string_view key, revision_t mod_revision) {
-  const auto& model = model_of(key);
-  if (!model.nodes_make_vectors() || (!collections_.empty() && !collections_.embeds(key))) return;
-  auto& pending = content_->pending[model.alias];
+  const auto* model = awaited_model(key);
+  if (model == nullptr) return;
+  auto& pending = content_->pending[model->alias];
   // A new value usually has the largest revision.
   pending.insert(pending.end(), pending_slot{mod_revision, compact_key{key}});
+}
+
+/// Neighbouring keys were often written together. Each of them then goes next to the one before it, which is
+/// several times as fast as searching for its place.
+void embedding_table::add_all_pending(const std::string& prefix, const key_space& keys) {
+  const embedding_model* last_model = nullptr;
+  pending_set* pending = nullptr;
+  pending_set::iterator next;
+  any_key_with(prefix, keys, [&](std::string_view key, revision_t mod_revision) {
+    const auto* model = awaited_model(key);
+    if (model == nullptr) return false;
+    if (std::exchange(last_model, model) != model) {
+      pending = &content_->pending[model->alias];
+      next = pending->end();
+    }
+    next = std::next(pending->insert(next, pending_slot{mod_revision, compact_key{key}}));
+    return false;
+  });
 }
 
 bool embedding_table::put_embedding(std::string_view key, revision_t mod_revision, embedding_outcome outcome,

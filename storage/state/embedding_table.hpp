@@ -110,6 +110,10 @@ private:
   struct content;
 
   std::uint64_t charge(const stored_embedding& e) const;
+  /// Returns the model with which the nodes embed the values of this key, or null if they do not.
+  const embedding_model* awaited_model(std::string_view key) const;
+  /// Does add_pending() for all keys with this prefix.
+  void add_all_pending(const std::string& prefix, const key_space& keys);
   outcome replace_collection(const collection_change& change, index_t entry, const key_space& keys);
   void drop(std::string_view key, revision_t mod_revision, const embedding_model& model,
             const key_space& keys);

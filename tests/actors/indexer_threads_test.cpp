@@ -40,6 +40,9 @@ protected:
     self->send_exit(indexer, reason);
     self->wait_for(indexer);
   }
+  void apply(const command& c) {
+    caf::anon_send(storage, apply_batch{{entry_of(++entries, encode_command(c))}});
+  }
   /// One transaction gives all values this word, and its revision as another.
   void write_all(const std::string& word, std::size_t padding = 0) {
     transaction all;
@@ -108,9 +111,6 @@ TEST_F(indexer_threads, each_search_sees_one_fresh_revision_while_the_index_chan
 }
 
 TEST_F(indexer_threads, a_collection_is_searched_while_another_changes_and_both_are_saved) {
-  const auto apply = [this](const command& c) {
-    caf::anon_send(storage, apply_batch{{entry_of(++entries, encode_command(c))}});
-  };
   apply({{}, {}, raise_feature_level{feature_level_newest}});
   apply({{}, {}, collection_change{"busy", {{.prefix = "k"}}}});
   apply({{}, {}, collection_change{"quiet", {{.prefix = "q"}}}});
@@ -129,9 +129,6 @@ TEST_F(indexer_threads, a_collection_is_searched_while_another_changes_and_both_
 }
 
 TEST_F(indexer_threads, slow_searches_find_all_while_another_collection_comes_and_changes_and_goes) {
-  const auto apply = [this](const command& c) {
-    caf::anon_send(storage, apply_batch{{entry_of(++entries, encode_command(c))}});
-  };
   apply({{}, {}, raise_feature_level{feature_level_newest}});
   apply({{}, {}, collection_change{"slow", {{.prefix = "k"}}}});
   apply(putting_text("q", "running"));

@@ -1,5 +1,6 @@
 #include "actors/raft/requests/model_checks.hpp"
 
+#include "base/assert.hpp"
 #include "command/check_vectors.hpp"
 #include "command/codec.hpp"
 #include "command/command_pieces.hpp"
@@ -16,11 +17,12 @@ std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r) 
   const bool is_unset = configured.clients_make_vectors() && !ctx.facts.has_model &&
                         write->checks != checked_vectors::of_collections;
   result<void> fits;
-  decode_in_pieces(write->command.view(), [&](const command& piece) {
+  const bool is_command = decode_in_pieces(write->command.view(), [&](const command& piece) {
     fits = check_vectors(std::get<transaction>(piece.body), is_unset ? checked_vectors::all : write->checks,
                          ctx.facts.collections, is_unset ? embedding_model{} : configured);
     return fits.has_value();
   });
+  TROUPE_ASSERT(is_command, "the front end has encoded or checked these bytes");
   if (fits) return std::nullopt;
   // The cause would tell of collections that the caller cannot see.
   const auto decoded = decode_command(write->command.view()).value();

@@ -69,3 +69,17 @@ def test_a_task_ends_in_whichever_turn_of_the_loop_it_is_cancelled(run, server, 
             return not task.cancelled()
 
     assert [turns for turns in range(15) if run(survives(turns))] == []
+
+
+def test_two_loops_each_keep_their_connection(server):
+    db, loops = AsyncDatabaseClient(server.address), [asyncio.new_event_loop() for _ in range(2)]
+    for loop in loops * 5:
+        loop.run_until_complete(db.get("k"))
+    assert server.connections == 2
+    loops[0].run_until_complete(db.close())
+    loops[1].run_until_complete(asyncio.sleep(0))
+    loops[1].run_until_complete(db.get("k"))
+    assert server.connections == 3, "closing in one loop has closed the connection of the other"
+    loops[1].run_until_complete(db.close())
+    for loop in loops:
+        loop.close()

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import time
-from typing import Any, AsyncIterable, AsyncIterator, Callable, Iterable, List, Optional, Tuple, Union, cast
+from dataclasses import dataclass, field
+from typing import Any, AsyncIterable, AsyncIterator, Callable, Dict, Iterable, List, Optional, Tuple, Union, cast
 
 from .background import AsyncRepeater
 from .http1 import Answer, NotHttp, ResponseReader, request_head
-from .process import this_process
+from .process import Process, this_process
 from .retries import Attempt, Attempts, Memory, Request, probe
 from .settings import Address, Settings
 from .transport import Lost, NotSent, failure_of, readable
@@ -206,34 +208,51 @@ class _Node:
             connection.close()
 
 
+@dataclass
+class _OfLoop:
+    """What belongs to one event loop, and may be used only in its thread."""
+
+    nodes: List[_Node]
+    repeaters: List[AsyncRepeater] = field(default_factory=list)
+
+    def close(self) -> None:
+        for node in self.nodes:
+            node.close()
+        for repeater in self.repeaters:
+            repeater.stop()
+
+
 class AsyncTransport:
     """As Transport, for coroutines. Each event loop and each process has its own connections."""
 
     def __init__(self, settings: Settings):
         self._settings = settings
         self.memory = Memory()
-        self._repeaters: List[AsyncRepeater] = []
-        self._owner: object = None
-        self._owned: List[_Node] = []
+        self._loops: Dict[Tuple[Process, asyncio.AbstractEventLoop], _OfLoop] = {}
 
-    def _nodes(self) -> List[_Node]:
+    def _own(self) -> _OfLoop:
         owner = (this_process(), asyncio.get_running_loop())
-        if owner != self._owner:
-            # The former loop has ended, and with it its connections, or it belongs to the parent process.
-            self._owner, self._repeaters = owner, []
-            self._owned = [_Node(address, self._settings) for address in self._settings.addresses]
-        return self._owned
+        if owner not in self._loops:
+            # Python closes the sockets of a loop that has ended when nothing refers to them any more.
+            for process, loop in list(self._loops):
+                if process != owner[0] or loop.is_closed():
+                    self._loops.pop((process, loop), None)
+            self._loops[owner] = _OfLoop([_Node(address, self._settings) for address in self._settings.addresses])
+        return self._loops[owner]
 
     async def close(self) -> None:
-        for node in self._nodes():
-            node.close()
-        for repeater in self._repeaters:
-            repeater.stop()
+        own = self._own()
+        own.close()
+        for (process, loop), other in list(self._loops.items()):
+            if other is not own and process == this_process():
+                with contextlib.suppress(RuntimeError):  # That loop has been closed.
+                    loop.call_soon_threadsafe(other.close)
         await asyncio.sleep(0)  # the event loop closes the sockets in its next turn
 
     def until_closed(self, repeater: AsyncRepeater) -> None:
         """Makes close() stop it."""
-        self._repeaters = [one for one in self._repeaters if one.running] + [repeater]
+        own = self._own()
+        own.repeaters = [one for one in own.repeaters if one.running] + [repeater]
 
     async def run(self, work: Callable[[], Request]) -> Request:
         """Makes a request that reads a file, without holding up the event loop."""
@@ -251,7 +270,7 @@ class AsyncTransport:
             attempt = attempts.next(time.monotonic())
             if attempt is None:
                 raise attempts.failure()
-            node = self._nodes()[attempt.node]
+            node = self._own().nodes[attempt.node]
             try:
                 answer = await node.send(attempts.sent, attempt)
             except NotSent as error:

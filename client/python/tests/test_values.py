@@ -4,6 +4,7 @@ import dataclasses
 import json
 from datetime import date, datetime, time, timezone
 from decimal import Decimal
+from enum import Enum
 from uuid import UUID
 
 import pytest
@@ -26,6 +27,7 @@ class Line:
         ({"id": UUID(int=1)}, '{"id":"00000000-0000-0000-0000-000000000001"}'),
         ([Decimal("19.90"), Decimal("10.00"), Decimal(2**70 + 1)], "[19.9,10,1180591620717411303425]"),
         (Line(Decimal("0.1"), (Line(None),)), '{"price":0.1,"parts":[{"price":null,"parts":[]}]}'),
+        ([*Enum("Size", {"SMALL": "s", "LARGE": 3, "DATED": date(2024, 6, 1)})], '["s",3,"2024-06-01"]'),
     ],
     ids=repr,
 )

@@ -6,8 +6,10 @@ import base64
 import dataclasses
 import json
 import math
+import numbers
 from datetime import date, time
 from decimal import Decimal
+from enum import Enum
 from typing import Any, Dict, Tuple, Union
 from uuid import UUID
 
@@ -123,7 +125,7 @@ def named_key(before: str, name: Key, after: str = "") -> Key:
 
 
 def whole_number(name: str, given: Any) -> int:
-    if isinstance(given, bool) or not isinstance(given, int):
+    if isinstance(given, bool) or not isinstance(given, numbers.Integral):
         raise InvalidRequest(f"{name} must be an int, not {given!r}")
     return int(given)
 
@@ -168,7 +170,24 @@ def _json_form(value: Any) -> Any:
         return _number(value)
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {one.name: getattr(value, one.name) for one in dataclasses.fields(value)}
+    if isinstance(value, Enum):
+        return value.value
+    # This package imports neither pydantic nor numpy, so it knows their types by name.
+    bases = {(one.__module__.partition(".")[0], one.__name__) for one in type(value).__mro__}
+    if ("pydantic", "BaseModel") in bases:
+        return _members_of_model(value)
+    if bases & {("numpy", "generic"), ("numpy", "ndarray")} and value.dtype.kind in "biufU":
+        if type(plain := value.tolist()) is not type(value):  # Python has no type for a long double.
+            return plain
     raise InvalidRequest(f"{type(value).__name__} is not a JSON value, str or bytes")
+
+
+def _members_of_model(model: Any) -> Any:
+    """What pydantic would write as JSON. Its version 1 has no ``model_dump``."""
+    try:
+        return model.model_dump(mode="json") if hasattr(model, "model_dump") else json.loads(model.json())
+    except (TypeError, ValueError) as error:
+        raise InvalidRequest(f"this {type(model).__name__} has no form in JSON: {error}") from error
 
 
 def _number(value: Decimal) -> Union[int, float]:

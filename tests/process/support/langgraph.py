@@ -5,11 +5,12 @@ from pathlib import Path
 
 from . import conda
 
-PACKAGES = ("langgraph=1.1", "langchain-core=1.2", "python=3.12", "pytest", "nodejs=24")
+PACKAGES = ("langgraph=1.1", "langchain-core=1.2", "python=3.12", "pytest", "numpy", "nodejs=24")
 
 
 def python(directory: Path | None = None) -> Path:
-    return conda.find(directory, ["python", "pytest", "node"], *PACKAGES) / "python"
+    # The program f2py comes with numpy.
+    return conda.find(directory, ["python", "pytest", "f2py", "node"], *PACKAGES) / "python"
 
 
 def environment(checkout: Path) -> dict[str, str]:

@@ -1,6 +1,12 @@
 """What several tests store."""
 
+import contextlib
+from collections.abc import Iterator
+from unittest import mock
+
 from langchain_core.embeddings import Embeddings
+
+from troupe import DatabaseClient
 
 #: Texts that mean something in a key, a URL or a filter.
 AWKWARD = [
@@ -20,3 +26,10 @@ class Letters(Embeddings):
 
     def embed_query(self, text: str) -> list[float]:
         return [text.count(letter) + 0.001 for letter in self.letters]
+
+
+@contextlib.contextmanager
+def at_most_requests(db: DatabaseClient, most: int) -> Iterator[None]:
+    with mock.patch.object(db._transport, "call", wraps=db._transport.call) as call:
+        yield
+    assert 0 < call.call_count <= most

@@ -2,15 +2,18 @@
 
 import asyncio
 import operator
-from typing import Annotated, Any
+import random
+from typing import Annotated, Any, TypedDict
+from unittest import mock
 
 import pytest
+from langgraph.checkpoint.serde.encrypted import EncryptedSerializer
 from langgraph.graph import START, StateGraph
 from langgraph.types import Command, interrupt
-from samples import AWKWARD
+from samples import AWKWARD, at_most_requests
 from support.deadline import wait_until
 
-from troupe import DatabaseClient, InvalidRequest, TooLarge
+from troupe import DatabaseClient, InvalidRequest, ServerError, TooLarge
 from troupe.langgraph import TroupeSaver
 
 
@@ -133,6 +136,129 @@ def test_a_thread_of_deltas_is_not_pruned(saver: TroupeSaver) -> None:
     with pytest.raises(InvalidRequest, match="DeltaChannel"):
         saver.prune(["t"])
     assert len(list(saver.list(thread("t")))) == 3
+
+
+def noise(seed: int, size: int) -> bytes:
+    """Bytes that no compression shortens."""
+    return random.Random(seed).randbytes(size)
+
+
+def stored_bytes(db: DatabaseClient, prefix: str) -> int:
+    """Counts the former versions too, which the nodes keep for a while."""
+    return sum((len(item.key) + len(item.value)) * item.version for item in db.scan(prefix, items=True))
+
+
+class Conversation(TypedDict):
+    documents: list
+    messages: Annotated[list, operator.add]
+
+
+class Salted:
+    """Stands in for a cipher, which never gives the same bytes twice."""
+
+    def encrypt(self, plain: bytes) -> tuple[str, bytes]:
+        salt = random.randbytes(len(plain))
+        return "salted", salt + (int.from_bytes(plain) ^ int.from_bytes(salt)).to_bytes(len(plain))
+
+    def decrypt(self, _: str, data: bytes) -> bytes:
+        half = len(data) // 2
+        return (int.from_bytes(data[:half]) ^ int.from_bytes(data[half:])).to_bytes(half)
+
+
+@pytest.mark.parametrize("serde, most", [(None, 1_000_000), (EncryptedSerializer(Salted()), 4_000_000)])
+def test_an_unchanged_value_is_stored_once(db: DatabaseClient, name: str, serde: Any, most: int) -> None:
+    builder = StateGraph(Conversation).add_node("answer", lambda _: {"messages": ["yes"]}).add_edge(START, "answer")
+    graph, documents = builder.compile(TroupeSaver(db, f"{name}/", serde=serde)), [noise(1, 200_000)]
+    graph.invoke({"documents": documents}, thread("t"))
+    for turn in range(20):
+        state = graph.invoke({"messages": [turn]}, thread("t"))
+    assert state["documents"] == documents and len(state["messages"]) == 41
+    assert stored_bytes(db, f"{name}/") < most
+
+
+def test_a_growing_list_is_not_stored_again_for_each_step(db: DatabaseClient, name: str, saver: TroupeSaver) -> None:
+    graph, messages = graph_of(saver), [noise(turn, 2000) for turn in range(60)]
+    for message in messages:
+        graph.invoke([message], thread("t"))
+    assert stored_bytes(db, f"{name}/") < 10 * 60 * 2000
+    states = [one.values for one in graph.get_state_history(thread("t"))]
+    assert states[::3] == [messages[:count] for count in range(60, 0, -1)]
+
+
+def test_pruning_keeps_only_the_chunks_in_use(db: DatabaseClient, name: str, saver: TroupeSaver) -> None:
+    builder = StateGraph(Conversation).add_node("idle", lambda _: {}).add_edge(START, "idle")
+    graph = builder.compile(saver)
+    for seed in range(5):
+        graph.invoke({"documents": [noise(seed, 50_000)]}, thread("t"))
+    saver.prune(["t"])
+    assert sum(len(value) for _, value in db.scan(f"{name}/")) < 55_000
+    assert graph.invoke({"messages": []}, thread("t"))["documents"] == [noise(4, 50_000)]
+    db.delete_range(f"{name}/t/chunks/")
+    with pytest.raises(ServerError, match="lacks a chunk"):
+        graph.get_state(thread("t"))
+
+
+@pytest.mark.parametrize("forks", [False, True])
+@pytest.mark.parametrize("interrupted", ["prune", "put"])
+def test_a_checkpoint_that_is_written_beside_pruning_keeps_its_chunks(
+    db: DatabaseClient, name: str, interrupted: str, forks: bool
+) -> None:
+    """One call runs whole before each request of the other in turn. The new checkpoint returns to an old value."""
+    for moment in range(15):
+        savers = {one: TroupeSaver(db, f"{name}/{moment}/") for one in ("prune", "put")}
+
+        def put(parent: str | None, number: int, seed: int) -> None:
+            config = {"configurable": {"thread_id": "t", "checkpoint_id": parent}}
+            savers["put"].put(config, {"id": str(number), "channel_values": {"v": noise(seed, 9000)}}, {}, {})
+
+        put(None, 1, seed=1)
+        put("1", 2, seed=2)
+        calls = {"prune": lambda: savers["prune"].prune(["t"]), "put": lambda: put("1" if forks else "2", 3, seed=1)}
+        first, (second,), count, send = calls.pop(interrupted), calls.values(), iter(range(1000)), db._transport.call
+
+        def call(*given: Any) -> Any:
+            if next(count) == moment:
+                second()
+            return send(*given)
+
+        with mock.patch.object(db._transport, "call", call):
+            first()
+        assert savers["put"].get(thread("t"))["channel_values"]["v"] in (noise(1, 9000), noise(2, 9000))
+
+
+def test_a_thread_without_the_mark_keeps_whole_checkpoints(db: DatabaseClient, name: str, saver: TroupeSaver) -> None:
+    graph = graph_of(saver)
+    graph.invoke(["small"], thread("t"))
+    db.delete(f"{name}/t/chunked")  # This is now a thread as 0.5.0 writes it.
+    assert graph.invoke([noise(1, 50_000)], thread("t")) == ["small", noise(1, 50_000)]
+    assert db.count(f"{name}/t/chunk") == 0
+
+
+def test_the_history_of_deltas_follows_the_parents_in_few_requests(db: DatabaseClient, saver: TroupeSaver) -> None:
+    def at(name: str | None) -> dict[str, Any]:
+        return {"configurable": {"thread_id": "t", "checkpoint_id": name}}
+
+    values = {"010": {"a": noise(1, 9000)}, "050": {"b": None}}
+    names = [f"{number:03}" for number in range(100)]
+    for parent, name in [*zip([None, *names], names), ("020", "050 fork"), ("050 fork", "001 earlier id")]:
+        saver.put(at(parent), {"id": name, "channel_values": values.get(name, {})}, {}, {})
+        saver.put_writes(at(name), [("a", name), ("b", name * 1000), ("other", 1)], "task")
+    with at_most_requests(db, 3):
+        history = saver.get_delta_channel_history(config=at("099"), channels=["a", "b", "c"])
+    assert history == {
+        "a": {"seed": noise(1, 9000), "writes": [("task", "a", name) for name in names[10:99]]},
+        "b": {"seed": None, "writes": [("task", "b", name * 1000) for name in names[50:99]]},
+        "c": {"writes": []},
+    }
+    forked = asyncio.run(saver.aget_delta_channel_history(config=at("001 earlier id"), channels=["a"]))
+    assert [value for *_, value in forked["a"]["writes"]] == [*names[10:21], "050 fork"]
+
+
+def test_a_turn_takes_few_requests(db: DatabaseClient, name: str) -> None:
+    graph = graph_of(TroupeSaver(db, f"{name}/", ttl="1h"))
+    graph.invoke(["first"], thread("t"))
+    with at_most_requests(db, 12):
+        graph.invoke(["second"], thread("t"))
 
 
 def test_bad_input(db: DatabaseClient, saver: TroupeSaver) -> None:

@@ -1,11 +1,4 @@
-"""LangGraph's checkpoints. Behind the prefix, a thread has these keys:
-
-    THREAD/checkpoints/NAMESPACE/ID          a whole state, so no checkpoint depends on the keys of another
-    THREAD/writes/NAMESPACE/ID/TASK/NUMBER   a result of a task that began at this checkpoint
-    THREAD/ttl                               the TTL, if there is one; all keys of the thread have this key's lease
-
-Values are bytes, which are neither searched nor embedded: a head in JSON, a zero, and the serialiser's output.
-"""
+"""LangGraph's checkpoints, in the keys of langgraph_threads.py and the records of langgraph_records.py."""
 
 # The linters run without LangGraph.
 # mypy: disable-error-code="import", allow-subclassing-any
@@ -13,9 +6,8 @@ Values are bytes, which are neither searched nor embedded: a head in JSON, a zer
 from __future__ import annotations
 
 import asyncio
-import json
-from collections.abc import AsyncIterator, Callable, Iterator, Sequence
-from typing import Any
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from typing import Any, TypeVar
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import (
@@ -32,10 +24,12 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 
 from .client import DatabaseClient
 from .ends import Duration, duration
-from .errors import InvalidRequest, TooLarge
+from .errors import InvalidRequest, ServerError
 from .langchain_index import blocking
-from .langgraph_keys import parts_of, path_of
-from .transactions import Compare, Delete, Operation, Put, Range, Touch, Txn
+from .langgraph_records import CHUNKED_BYTES_MAX, LARGE_BYTES_MIN, Large, Record, cut, joined
+from .langgraph_threads import Step, Threads
+
+_Read = TypeVar("_Read")
 
 
 class TroupeSaver(BaseCheckpointSaver[int]):
@@ -54,12 +48,10 @@ class TroupeSaver(BaseCheckpointSaver[int]):
             raise InvalidRequest(f"the prefix must end in a slash, as {prefix + '/'!r} does")
         self._db = blocking(db)
         self._prefix = prefix
-        self._ttl = None if ttl is None else duration(ttl)
+        self._threads = Threads(db, prefix, None if ttl is None else duration(ttl))
 
     def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        thread, namespace = _place(config)
-        key = self._key(thread, "checkpoints", namespace, get_checkpoint_id(config) or "")
-        return self._read(_only(key) if get_checkpoint_id(config) else Range(key, limit=1, reverse=True))
+        return self._read(*_place(config), get_checkpoint_id(config))
 
     def list(
         self,
@@ -70,19 +62,19 @@ class TroupeSaver(BaseCheckpointSaver[int]):
         limit: int | None = None,
     ) -> Iterator[CheckpointTuple]:
         asked = (config or {}).get("configurable", {})
-        prefix = self._key(asked["thread_id"], "checkpoints", "") if "thread_id" in asked else self._prefix
+        prefix = self._threads.key(asked["thread_id"], "checkpoints", "") if "thread_id" in asked else self._prefix
         end = get_checkpoint_id(before) if before else None
         found = []
         for key in self._db.scan(prefix, keys_only=True):
-            _, kind, *rest = parts_of(key, self._prefix)
+            thread, kind, *rest = self._threads.parts(key)
             if kind == "checkpoints" and asked.get("checkpoint_ns") in (None, rest[0]):
                 if asked.get("checkpoint_id") in (None, "", rest[1]) and (not end or rest[1] < end):
-                    found.append((rest[1], key))
+                    found.append((rest[1], thread, rest[0]))
         count = 0
-        for _, key in sorted(found, reverse=True):
+        for name, thread, namespace in sorted(found, reverse=True):
             if limit is not None and count >= limit:
                 return
-            saved = self._read(_only(key))
+            saved = self._read(thread, namespace, name)
             if saved and all(saved.metadata.get(name) == value for name, value in (filter or {}).items()):
                 count += 1
                 yield saved
@@ -92,33 +84,61 @@ class TroupeSaver(BaseCheckpointSaver[int]):
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
         thread, namespace = _place(config)
-        key = self._key(thread, "checkpoints", namespace, checkpoint["id"])
-        value = self._dump([checkpoint, get_checkpoint_metadata(config, metadata)], get_checkpoint_id(config))
-        self._write(thread, lambda lease: [Put(key, value, lease=lease)])
+        key = self._threads.key(thread, "checkpoints", namespace, checkpoint["id"])
+        parent, metadata = get_checkpoint_id(config), get_checkpoint_metadata(config, metadata)
+        values = checkpoint.get("channel_values") or {}
+        large = _large({name: self.serde.dumps_typed(value) for name, value in values.items()})
+
+        def step_of(is_chunked: bool, base: Record | None) -> Step:
+            step, table = Step(), {}
+            for name, (kind, data) in large.items() if is_chunked else ():
+                version = checkpoint.get("channel_versions", {}).get(name)
+                former = base.large.get(name) if base else None
+                # An encrypted value has other bytes each time, so only its version shows that it has not changed.
+                if former and "+" in kind and name not in new_versions and former[:2] == (kind, version):
+                    table[name] = former
+                else:
+                    table[name] = Large(kind, version, cut(data, step.chunks))
+            small = {name: None if name in table else value for name, value in values.items()}
+            rest = {**checkpoint, "channel_values": small} if table else checkpoint
+            kind, data = self.serde.dumps_typed([rest, metadata])
+            step.records[key] = Record(kind, data, [parent], table)
+            return step
+
+        self._write(config, step_of, bool(large))
         return _config(thread, namespace, checkpoint["id"])
 
     def put_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
         thread, namespace = _place(config)
-        values = {}
-        for position, (channel, value) in enumerate(writes):
-            number = WRITES_IDX_MAP.get(channel, position)
-            values[number] = self._dump(value, task_path, task_id, number, channel)
+        numbered = {WRITES_IDX_MAP.get(channel, at): (channel, value) for at, (channel, value) in enumerate(writes)}
+        dumped = {number: self.serde.dumps_typed(value) for number, (_, value) in numbered.items()}
+        large = _large(dumped)
 
-        def put(number: int, lease: int | None) -> Operation:
-            key = self._key(thread, "writes", namespace, get_checkpoint_id(config), task_id, number)
-            # Errors and interrupts, whose numbers are negative, are replaced. Of a result the first one counts.
-            conditions = [] if number < 0 else [Compare(key, "exists", "==", False)]
-            return Txn(conditions, [Put(key, values[number], lease=lease)])
+        def step_of(is_chunked: bool, _: Record | None) -> Step:
+            step = Step()
+            for number, (kind, data) in dumped.items():
+                key = self._threads.key(thread, "writes", namespace, get_checkpoint_id(config), task_id, number)
+                channel = numbered[number][0]
+                record = step.records[key] = Record(kind, data, [task_path, task_id, number, channel])
+                if is_chunked and number in large:
+                    record.data, record.large = b"", {channel: Large(kind, None, cut(data, step.chunks))}
+                # Errors and interrupts, whose numbers are negative, are replaced. Of a result the first one counts.
+                if number >= 0:
+                    step.first_counts.add(key)
+            return step
 
-        self._write(thread, lambda lease: [put(number, lease) for number in values])
+        self._write(config, step_of, bool(large))
+
+    def get_delta_channel_history(
+        self, *, config: RunnableConfig, channels: Sequence[str]
+    ) -> Mapping[str, dict[str, Any]]:
+        """As that of LangGraph 1.2, which would read the earlier checkpoints one by one."""
+        return _until_complete(config, lambda: self._history(config, channels)) if channels else {}
 
     def delete_thread(self, thread_id: str) -> None:
-        ttl = self._db.get_item(self._key(thread_id, "ttl"))
-        self._db.delete_range(self._key(thread_id, ""))
-        if ttl and ttl.lease:
-            self._db.revoke_lease(ttl.lease)
+        self._threads.delete(str(thread_id))
 
     def prune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
         """Deletes all checkpoints of these threads but the latest of each namespace, or with "delete" all."""
@@ -148,6 +168,11 @@ class TroupeSaver(BaseCheckpointSaver[int]):
     ) -> None:
         await asyncio.to_thread(self.put_writes, config, writes, task_id, task_path)
 
+    async def aget_delta_channel_history(
+        self, *, config: RunnableConfig, channels: Sequence[str]
+    ) -> Mapping[str, dict[str, Any]]:
+        return await asyncio.to_thread(self.get_delta_channel_history, config=config, channels=channels)
+
     async def adelete_thread(self, thread_id: str) -> None:
         await asyncio.to_thread(self.delete_thread, thread_id)
 
@@ -155,8 +180,8 @@ class TroupeSaver(BaseCheckpointSaver[int]):
         await asyncio.to_thread(self.prune, thread_ids, strategy=strategy)
 
     def _keep_latest(self, thread: str) -> None:
-        prefix = self._key(thread, "")
-        keys = {key: parts_of(key, prefix) for key in self._db.scan(prefix, keys_only=True) if key != prefix + "ttl"}
+        listed = self._db.scan(self._threads.key(thread, ""), keys_only=True)
+        keys = {key: parts for key in listed if (parts := self._threads.parts(key)[1:])[0] in ("checkpoints", "writes")}
         latest = {parts[1]: parts[2] for parts in keys.values() if parts[0] == "checkpoints"}
         for namespace, name in latest.items():
             saved = self.get_tuple(_config(thread, namespace, name))
@@ -164,68 +189,95 @@ class TroupeSaver(BaseCheckpointSaver[int]):
                 raise InvalidRequest(f"the thread {thread!r} has a DeltaChannel, which needs its earlier checkpoints")
         if old := [key for key, parts in keys.items() if parts[2] < latest.get(parts[1], "")]:
             self._db.bulk_delete(old, batch=1000)
+        self._threads.delete_unused_chunks(thread)
 
-    def _read(self, where: Range) -> CheckpointTuple | None:
-        read = self._db.txn(success=[where])
-        if not read.results[0].items:
+    def _write(self, config: RunnableConfig, step_of: Callable[[bool, Record | None], Step], is_large: bool) -> None:
+        (thread, namespace), name = _place(config), get_checkpoint_id(config)
+        base_key = self._threads.key(thread, "checkpoints", namespace, name) if is_large and name else None
+        self._threads.write(thread, step_of, base_key)
+
+    def _read(self, thread: str, namespace: str, name: str | None) -> CheckpointTuple | None:
+        found = _until_complete(_config(thread, namespace, name or ""), lambda: self._tuples(thread, namespace, name))
+        return found[0] if found else None
+
+    def _tuples(self, thread: str, namespace: str, name: str | None) -> Sequence[CheckpointTuple] | None:
+        """Returns the checkpoint if it exists, or None if a chunk is missing."""
+        found = self._threads.checkpoint(thread, namespace, name)
+        if found is None:
+            return []
+        item, writes = found
+        record = Record.of(item.value)
+        chunks = self._threads.chunks(thread, record.hashes().union(*(one.hashes() for one in writes)))
+        if chunks is None:
             return None
-        (item,) = read.results[0].items
-        thread, _, namespace, name = parts_of(item.key, self._prefix)
-        parent, (checkpoint, metadata) = self._load(item.value)
-        stored = self._db.scan(self._key(thread, "writes", namespace, name, ""), revision=read.revision)
-        writes = sorted((self._load(value) for _, value in stored), key=lambda write: write[:3])
-        return CheckpointTuple(
-            config=_config(thread, namespace, name),
+        checkpoint, metadata = self.serde.loads_typed((record.kind, record.data))
+        for channel, value in record.large.items():
+            checkpoint["channel_values"][channel] = self.serde.loads_typed(joined(value, chunks))
+        (parent,) = record.labels
+        return [CheckpointTuple(
+            config=_config(thread, namespace, self._threads.parts(item.key)[3]),
             checkpoint=checkpoint,
             metadata=metadata,
             parent_config=_config(thread, namespace, parent) if parent else None,
-            pending_writes=[(task, channel, value) for _, task, _, channel, value in writes],
-        )
+            pending_writes=[self._pending_write(one, chunks) for one in _in_order(writes)],
+        )]
 
-    def _write(self, thread: str, operations: Callable[[int | None], Sequence[Operation]]) -> None:
-        """Applies the operations with the thread's lease. If the thread had another TTL, all its keys get this one."""
-        key = self._key(thread, "ttl")
-        while True:  # once more only if the thread has expired, or another write has changed its lease
-            found = self._db.get_item(key)
-            lease = found.lease if found else None
-            fits = (found.value.decode() if found else None) == self._ttl
-            moves: Sequence[Operation] = []
-            if not fits or (found and (not lease or self._db.renew_leases([lease]))):
-                lease = self._db.grant_lease(self._ttl) if self._ttl else None
-                moves = [
-                    *(Touch(one, lease=lease) for one in self._db.scan(self._key(thread, ""), keys_only=True)),
-                    Put(key, self._ttl.encode(), lease=lease) if self._ttl else Delete(key),
-                ]
-            unchanged = Compare(key, "mod_revision", "==", found.mod_revision if found else 0)
-            try:
-                if self._db.txn([unchanged], [*moves, *operations(lease)]):
-                    return
-            except TooLarge as error:
-                raise TooLarge(
-                    f"a step of the thread {thread[:100]!r} was not saved: {error}. Trim its messages, keep large data "
-                    "under keys of their own, or raise the nodes' value_bytes in [limits], up to 16 MiB",
-                    error.status, error.type,
-                ) from error
-            if moves and lease:
-                self._db.revoke_lease(lease)
+    def _pending_write(self, record: Record, chunks: Mapping[str, bytes]) -> tuple[str, str, Any]:
+        _, task, _, channel = record.labels
+        dumped = joined(record.large[channel], chunks) if record.large else (record.kind, record.data)
+        return task, channel, self.serde.loads_typed(dumped)
 
-    def _key(self, *parts: object) -> str:
-        return self._prefix + path_of(*parts)
-
-    def _dump(self, value: Any, *head: Any) -> bytes:
-        kind, data = self.serde.dumps_typed(value)
-        # Without a zero byte, the node would take this for text in a wrong encoding, and warn.
-        return b"\0".join([json.dumps([kind, *head]).encode(), data])
-
-    def _load(self, stored: bytes) -> tuple[Any, ...]:
-        """The head that ``_dump`` was given, and then the value."""
-        written, _, data = stored.partition(b"\0")
-        kind, *head = json.loads(written)
-        return (*head, self.serde.loads_typed((kind, data)))
+    def _history(self, config: RunnableConfig, channels: Sequence[str]) -> dict[str, dict[str, Any]] | None:
+        """For each channel, finds the nearest ancestor with its value, and the results from there on."""
+        thread, namespace = _place(config)
+        history: dict[str, dict[str, Any]] = {channel: {"writes": []} for channel in channels}
+        name = get_checkpoint_id(config)
+        if not name and (latest := self._threads.checkpoint(thread, namespace, None)):
+            name = self._threads.parts(latest[0].key)[3]
+        lineage = self._threads.lineage(thread, namespace, name or "")
+        next(lineage, None)  # The results of the checkpoint itself belong to the next step.
+        lacking, large_seeds = set(channels), {}
+        wanted: dict[str, set[str]] = {}  # the channels whose results count, for each ancestor
+        for name, record in lineage:
+            wanted[name] = set(lacking)
+            values = self.serde.loads_typed((record.kind, record.data))[0]["channel_values"]
+            for channel in lacking & values.keys():
+                history[channel]["seed"] = values[channel]
+                if channel in record.large:
+                    large_seeds[channel] = record.large[channel]
+            lacking -= values.keys()
+            if not lacking:
+                break
+        by_ancestor = self._threads.writes(thread, namespace, [*reversed(wanted)])
+        writes = [one for name, own in by_ancestor.items() for one in _in_order(own) if one.labels[3] in wanted[name]]
+        needed = [*large_seeds.values(), *(value for one in writes for value in one.large.values())]
+        chunks = self._threads.chunks(thread, (name for value in needed for name in value.hashes))
+        if chunks is None:
+            return None
+        for channel, value in large_seeds.items():
+            history[channel]["seed"] = self.serde.loads_typed(joined(value, chunks))
+        for one in writes:
+            history[one.labels[3]]["writes"].append(self._pending_write(one, chunks))
+        return history
 
 
-def _only(key: str) -> Range:
-    return Range(start=key, end=key + "\0")
+def _large(dumped: Mapping[Any, tuple[str, bytes]]) -> dict[Any, tuple[str, bytes]]:
+    """Returns those of a step's serialised values that are worth storing in chunks."""
+    if sum(len(data) for _, data in dumped.values()) > CHUNKED_BYTES_MAX:
+        return {}
+    return {name: one for name, one in dumped.items() if len(one[1]) >= LARGE_BYTES_MIN}
+
+
+def _in_order(writes: Sequence[Record]) -> Sequence[Record]:
+    return sorted(writes, key=lambda one: one.labels[:3])
+
+
+def _until_complete(config: RunnableConfig, read: Callable[[], _Read | None]) -> _Read:
+    """Repeats a read that has missed a chunk, since the thread may have been pruned between its requests."""
+    for _ in range(5):
+        if (found := read()) is not None:
+            return found
+    raise ServerError(f"the thread {_place(config)[0][:100]!r} lacks a chunk that its checkpoint needs")
 
 
 def _place(config: RunnableConfig) -> tuple[str, str]:

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 from langgraph.store.base import GetOp, PutOp
-from samples import AWKWARD, Letters
+from samples import AWKWARD, Letters, at_most_requests
 from support.access import new_user, start_with_access_control
 from support.cluster import Cluster
 from support.deadline import wait_until
@@ -120,6 +120,67 @@ def test_a_batch(store: TroupeStore) -> None:
         with pytest.raises(InvalidRequest, match=cause):
             store.batch([PutOp(A, "1", None), bad])
     assert store.get(A, "1").value == {"n": 2}
+
+
+@pytest.mark.parametrize("index", [None, {}, {"embed": Letters(), "dims": 3}])
+def test_a_large_batch_takes_few_requests(db: DatabaseClient, name: str, index: Any) -> None:
+    store = TroupeStore(db, name, index=index)
+    with at_most_requests(db, 15):
+        store.batch([PutOp(A, str(n), {"n": n}, ttl=60) for n in range(300)])
+    with at_most_requests(db, 2):
+        assert [item.value["n"] for item in store.batch([GetOp(A, str(n)) for n in range(300)])] == [*range(300)]
+
+
+def test_a_batch_may_be_larger_than_a_transaction(db: DatabaseClient, name: str) -> None:
+    store = TroupeStore(db, name, index=False)
+    store.batch([PutOp(A, str(n), {"text": "x" * 3_000_000}) for n in range(7)])
+    assert all(store.batch([GetOp(A, str(n)) for n in range(7)]))
+
+
+def test_a_listing_has_large_items_and_no_keys_of_other_programs(
+    db: DatabaseClient, name: str, store: TroupeStore
+) -> None:
+    for key, size in (("first", 1), ("large", 600_000), ("last", 1)):
+        store.put(A, key, {"text": "x" * size, "large": size > 1})
+    assert keys(store.search(A)) == ["last", "large", "first"]
+    assert keys(store.search(A, filter={"large": True})) == ["large"]
+    others = {"object": {"text": "x"}, "text": "x", "times": {"created_at": 1, "updated_at": 1}}
+    db.bulk_set({f"{name}/a/{key}": value for key, value in others.items()})
+    store.delete(A, "large")
+    assert keys(store.search(A, limit=1, offset=1)) == ["first"]
+    assert sorted(keys(store.search(A, query="x"))) == ["first", "last"]
+    with pytest.raises(InvalidRequest, match="another program"):
+        store.get(A, "text")
+    store.put(A, "text", {})
+    assert store.get(A, "text").value == {}
+
+
+def test_a_listing_goes_beyond_the_results_of_a_search(store: TroupeStore) -> None:
+    store.batch([PutOp(A, f"{n:05}", {"n": n, "tags": [n % 5000, "x"]}) for n in range(10_050)])
+    everything = keys(store.search(A, limit=20_000))
+    assert len(set(everything)) == 10_050
+    assert keys(store.search(A, offset=9_990)) + keys(store.search(A, offset=10_000)) == everything[9_990:10_010]
+    assert len(store.search(A, query="x", filter={"tags": {"$ne": [1, "x"]}}, limit=30, offset=5)) == 30
+    assert sorted(keys(store.search(A, query="x", filter={"tags": [1, "x"]}))) == ["00001", "05001", "10001"]
+
+
+def test_without_an_index_a_query_finds_all(db: DatabaseClient, name: str) -> None:
+    store = TroupeStore(db, name, index=False, ttl={"default_ttl": 60, "sweep_interval_minutes": 5})
+    for key in "12":
+        store.put(A, key, {"fact": "Has a dog"})
+    assert [(one.key, one.score) for one in store.search(A, query="What shall I cook?")] == [("2", None), ("1", None)]
+    assert not db.collection(name).embed
+
+
+@pytest.mark.parametrize("index", [None, {}])
+def test_any_message_is_a_query(db: DatabaseClient, name: str, index: Any) -> None:
+    store = TroupeStore(db, name, index=index)
+    store.put(A, "nuts", {"fact": "Allergic to peanuts"})
+    pasted = " ".join(f"wört{n}" for n in range(20_000))
+    for message in (f"{pasted} peanuts?", f"Peanuts? {pasted}", "peanuts".join([" so " * 9000] * 2), "peanuts \ud83d"):
+        assert keys(store.search(A, query=message)) == ["nuts"]
+    for message in ("?", " ", "語" * 9000):
+        assert len(store.search(A, query=message)) <= 1
 
 
 @pytest.mark.parametrize("options", [{"index": {"dims": 3}}, {"index": {"field": []}}, {"ttl": {"ttl": 1}}, {"ttl": 5}])

@@ -1,6 +1,7 @@
 """LangChain's vector store, and the filters that it shares with LangGraph's store."""
 
 import asyncio
+import uuid
 from typing import Any
 
 import pytest
@@ -100,17 +101,54 @@ def test_text_stays_text(store: TroupeVectorStore) -> None:
     ({"$and": [{"n": 1}, {"ok": False}]}, ""), ({"$and": [{}, {"n": 1}]}, "a"), ({"by": {"name": "Ada"}}, "a"),
     ({"tags": "red"}, "b"), ({"day": {"$gte": "2024-06-01"}}, "b"), ({"unknown": 1}, ""), ("metadata.n>2", "b"),
     ({"n": {"$gt": float("-inf"), "$lt": float("inf")}}, "ab"), ({"n": {"$in": [1, "1"]}}, "ac"),
+    ({"day": {"$lt": "2024-06-01T09:30:00.5+02:00"}}, "a"), ({"by": None}, "bc"), ({"parts.size": 2}, "c"),
+    ({"tags": ["red", "big"]}, "b"), ({"tags": ["big", "red"]}, ""), ({"tags": ["red"]}, ""), ({"tags": []}, "c"),
+    ({"tags": {"$ne": ["red", "big"]}}, "ac"), ({"tags": {"$in": [[], "red"]}}, "bc"), ({"n": [1]}, ""),
+    ({"by": {"$eq": {"name": "Ada"}}}, "a"), ({"url": "é" * 150}, "a"), ({"url": "é" * 151}, ""),
+    ({"url": {"$nin": ["é" * 150]}}, "bc"), ({"$or": [{"url": "é" * 150}, {"n": 2.5}]}, "ab"),
 ])
 def test_filters(store: TroupeVectorStore, filter: Any, found: str) -> None:
-    metadatas = [{"n": 1, "ok": True, "by": {"name": "Ada"}, "day": "2024-05-31"},
-                 {"n": 2.5, "ok": False, "tags": ["red", "big"], "day": "2024-06-01T08:00:00Z"}, {"n": "1"}]
+    metadatas = [{"n": 1, "ok": True, "by": {"name": "Ada"}, "day": "2024-05-31", "url": "é" * 150},
+                 {"n": 2.5, "ok": False, "tags": ["red", "big"], "day": "2024-06-01T08:00:00Z"},
+                 {"n": "1", "tags": [], "parts": [{"size": 1}, {"size": 2}]}]
     store.add_texts("x y z".split(), metadatas, ids=list("abc"))
     assert sorted(ids(store.similarity_search("x", filter=filter))) == list(found)
+    if filter and isinstance(filter, dict):  # With ids the client tests each document, and must agree with the node.
+        store.delete(list("abc"), filter=filter)
+        assert ids(store.get_by_ids(list("abc"))) == [one for one in "abc" if one not in found]
+
+
+def test_a_filter_deletes_also_what_is_too_large_for_the_index(store: TroupeVectorStore) -> None:
+    assert store.delete(filter={"source": "a"})
+    store.add_texts(["x", "y", "z"], [{"source": source} for source in "abc"], ids=[1, 2, 3])
+    for filter in ({"source": "a"}, 'metadata.source="b"'):
+        assert store.delete(filter=filter)
+    store.add_texts(["x" * 2**21] * 2, [{"source": "c"}, {"source": "d"}], ids=[4, 5])
+    assert ids(store.get_by_ids(range(6))) == ["3", "4", "5"]
+    for everything in ({}, "", {"$and": [{}]}):
+        with pytest.raises(InvalidRequest, match="all documents"):
+            store.delete(filter=everything)
+    store.delete(filter={"source": "c"})
+    assert ids(store.get_by_ids(range(6))) == ["5"]
+
+
+def test_ids_may_be_numbers_and_uuids(store: TroupeVectorStore) -> None:
+    given = [7, uuid.UUID(int=1)]
+    assert store.add_texts(["x", "y"], ids=given) == ids(store.get_by_ids(given)) == [str(one) for one in given]
+    assert store.delete(given) and store.similarity_search("x") == []
+    with pytest.raises(InvalidRequest, match="whole numbers"):
+        store.add_texts(["x"], ids=[1.5])
+
+
+def test_a_threshold_leaves_out_lower_scores(store: TroupeVectorStore) -> None:
+    store.add_texts(["x", "xy", "y"], ids=list("abc"))
+    assert ids(store.as_retriever(search_kwargs={"score_threshold": 0.6}).invoke("x")) == ["a", "b"]
+    assert [one.id for one, _ in store.similarity_search_with_score("x", score_threshold=0.9)] == ["a"]
 
 
 @pytest.mark.parametrize("filter, cause", [
-    ({"n": {"$like": "a"}}, r"no operator \$like"), ({"n": [1]}, r"\$in"), ({"n": {"$in": "ab"}}, "take a list"),
-    ({"$or": []}, "at least one"), ({"n": {"$gt": "cheap"}}, "number"), ({"n": "x" * 257}, "256"), (len, "is a dict"),
+    ({"n": {"$like": "a"}}, r"no operator \$like"), ({"n": {"$in": "ab"}}, "take a list"),
+    ({"$or": []}, "at least one"), ({"n": {"$gt": "cheap"}}, "number"), (len, "is a dict"),
     ({"$gt": 1}, "needs a field"),
 ])
 def test_bad_filters(store: TroupeVectorStore, filter: Any, cause: str) -> None:

@@ -6,15 +6,18 @@
 from __future__ import annotations
 
 import math
+import numbers
 import uuid
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import Any, Union
 
+from .batches import OPERATIONS_MAX, read_all
 from .client import DatabaseClient
 from .errors import InvalidRequest
 from .langchain_filters import filter_of
 from .langchain_index import Index
 from .search import Hit
+from .transactions import Compare, Delete, Txn
 from .values import encode
 
 try:
@@ -26,12 +29,16 @@ except ImportError as error:
 
 __all__ = ["TroupeVectorStore"]
 
+#: A number or a UUID stands for its text.
+Id = Union[str, int, uuid.UUID]
+
 
 class TroupeVectorStore(VectorStore):
     """Keeps documents in a collection, which its first use creates. Without ``embedding`` the node's model embeds them.
 
     A search takes a ``filter``, which is a dict about the metadata or a text in the query language, ``mode="hybrid"``,
-    and further options of ``DatabaseClient.search``. Higher scores are better. The async methods run in threads.
+    a ``score_threshold``, and further options of ``DatabaseClient.search``. Higher scores are better. The async
+    methods run in threads.
     """
 
     def __init__(self, db: DatabaseClient, collection: str = "documents", embedding: Embeddings | None = None):
@@ -50,7 +57,7 @@ class TroupeVectorStore(VectorStore):
         embedding: Embeddings | None = None,
         metadatas: list[dict[str, Any]] | None = None,
         *,
-        ids: Sequence[str | None] | None = None,
+        ids: Sequence[Id | None] | None = None,
         **kwargs: Any,
     ) -> TroupeVectorStore:
         """Also takes ``db`` and ``collection``."""
@@ -63,7 +70,7 @@ class TroupeVectorStore(VectorStore):
         texts: Iterable[str],
         metadatas: list[dict[str, Any]] | None = None,
         *,
-        ids: Sequence[str | None] | None = None,
+        ids: Sequence[Id | None] | None = None,
         batch_size: int | None = None,
     ) -> list[str]:
         """Adds or replaces documents, at most ``batch_size`` in one write. Searches find them when this returns."""
@@ -74,7 +81,7 @@ class TroupeVectorStore(VectorStore):
             raise InvalidRequest(f"there are {len(texts)} texts, but {len(metadatas)} metadatas and {len(given)} ids")
         if not texts:
             return []
-        named = [str(uuid.uuid4()) if one is None else one for one in given]
+        named = [_id_text(uuid.uuid4() if one is None else one) for one in given]
         keys = self._keys(named)
         values = [{"text": text, "metadata": dict(metadata or {})} for text, metadata in zip(texts, metadatas)]
         for value in values:
@@ -91,16 +98,41 @@ class TroupeVectorStore(VectorStore):
         )
         return named
 
-    def get_by_ids(self, ids: Sequence[str], /) -> list[Document]:
-        found = ((key, self._db.get(key)) for key in dict.fromkeys(self._keys(ids)))
-        return [self._document(key, value) for key, value in found if value is not None]
+    def get_by_ids(self, ids: Sequence[Id], /) -> list[Document]:
+        return [self._document(key, item.value) for key, item in read_all(self._db, self._keys(ids)).items()]
 
-    def delete(self, ids: Sequence[str] | None = None) -> bool:
-        if ids is None:
-            raise InvalidRequest(f"delete needs ids; db.delete_range({self._index.prefix!r}) deletes all documents")
-        if keys := self._keys(ids):
-            self._db.bulk_delete(keys, batch=1000)
+    def delete(self, ids: Sequence[Id] | None = None, *, filter: Mapping[str, Any] | str | None = None) -> bool:
+        """Deletes the documents that have one of the ``ids`` and pass the ``filter``. At least one must be given."""
+        if ids is None and not filter:
+            raise InvalidRequest(
+                f"delete needs ids or a filter; db.delete_range({self._index.prefix!r}) deletes all documents"
+            )
+        if isinstance(filter, str):
+            if ids is not None:
+                raise InvalidRequest("beside ids, the filter of delete must be a dict")
+            self._db.delete_where(filter, prefix=self._index.prefix)
+        elif filter:
+            self._delete_passing(ids, filter)
+        elif keys := self._keys(ids or []):
+            self._db.bulk_delete(keys, batch=OPERATIONS_MAX)
         return True
+
+    def _delete_passing(self, ids: Sequence[Id] | None, conditions: Mapping[str, Any]) -> None:
+        filter = filter_of(conditions, "metadata")
+        if filter.is_everything and ids is None:
+            raise InvalidRequest(f"the filter {conditions!r} has no condition, and would delete all documents")
+        found: Iterable[Any]
+        if ids is None:
+            found = self._index.passing(self._index.prefix, filter)
+        else:
+            found = (item for item in read_all(self._db, self._keys(ids)).values() if filter.passes(item.value))
+        # A document that has been replaced meanwhile may no longer pass.
+        deletes = [
+            Txn([Compare(one.key, "mod_revision", "==", one.mod_revision)], [Delete(one.key)])
+            for one in found if _is_document(one.value)
+        ]
+        for first in range(0, len(deletes), OPERATIONS_MAX):
+            self._db.txn(success=deletes[first:first + OPERATIONS_MAX])
 
     def similarity_search(self, query: str, k: int = 4, **kwargs: Any) -> list[Document]:
         return [document for document, _ in self.similarity_search_with_score(query, k, **kwargs)]
@@ -156,25 +188,38 @@ class TroupeVectorStore(VectorStore):
         vector: list[float] | None = None,
         filter: Mapping[str, Any] | str | None = None,
         mode: str = "semantic",
+        score_threshold: float | None = None,
         **options: Any,
     ) -> list[Hit]:
         if mode not in ("semantic", "hybrid"):
             raise InvalidRequest(f'mode must be "semantic" or "hybrid", not {mode!r}')
-        if filter is not None and not isinstance(filter, str):
-            filter = filter_of(filter, "metadata")
+        if score_threshold is not None and not isinstance(score_threshold, numbers.Real):
+            raise InvalidRequest(f"score_threshold must be a number, not {score_threshold!r}")
+        wanted = filter if filter is None or isinstance(filter, str) else filter_of(filter, "metadata")
         if vector is None and self._embedding is not None:
             vector = self._embedding.embed_query(query or "")
         self._index.prepare(None if vector is None or self._index.embed else len(vector))
         words = query if vector is None or mode == "hybrid" else None
-        return self._index.search(words, mode, k, vector=vector, filter=filter, **options)
+        hits = self._index.search(words, mode, k, vector=vector, filter=wanted, **options)
+        return [hit for hit in hits if score_threshold is None or hit.score >= score_threshold]
 
-    def _keys(self, ids: Iterable[str]) -> list[str]:
-        return [self._index.prefix + one for one in _strings("ids", ids)]
+    def _keys(self, ids: Iterable[Id]) -> list[str]:
+        return [self._index.prefix + _id_text(one) for one in _listed("ids", ids)]
 
     def _document(self, key: str, value: Any) -> Document:
-        if not isinstance(value, dict) or "text" not in value:
+        if not _is_document(value):
             raise InvalidRequest(f'{key} is no document, since it has no "text"; use a collection of its own')
         return Document(value["text"], id=key.removeprefix(self._index.prefix), metadata=value.get("metadata", {}))
+
+
+def _is_document(value: Any) -> bool:
+    return isinstance(value, dict) and "text" in value
+
+
+def _id_text(given: Any) -> str:
+    if isinstance(given, bool) or not isinstance(given, (str, numbers.Integral, uuid.UUID)):
+        raise InvalidRequest(f"ids must be strings, whole numbers or UUIDs, not {given!r}")
+    return given if isinstance(given, str) else str(given)
 
 
 def _listed(name: str, given: Iterable[Any]) -> list[Any]:

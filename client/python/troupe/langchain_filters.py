@@ -1,68 +1,193 @@
-"""Translates the filters of LangChain and LangGraph, which are dictionaries, into the query language."""
+"""The filters of LangChain and LangGraph, which are dictionaries.
+
+Each becomes a text in the query language, and a function that tests a value. The function is needed for what the index
+cannot compare, such as a whole list or a long string, and for values that are too large to be indexed.
+"""
 
 from __future__ import annotations
 
 import json
 import math
+import operator
+import re
 import sys
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timezone
 from typing import Any
 
 from .errors import InvalidRequest
 from .search import quoted
 from .values import encode
 
-_ORDERS = {"$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<="}
+_ORDERS = {
+    "$gt": (">", operator.gt), "$gte": (">=", operator.ge), "$lt": ("<", operator.lt), "$lte": ("<=", operator.le),
+}
 _NEGATIONS = {"$ne": "$eq", "$nin": "$in"}
+_COMPARED_BYTES_MAX = 256  #: of a string in the index
+_NARROWING_ELEMENTS_MAX = 4  #: of a list that is compared as a whole
+_TIME = re.compile(r"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)?)?", re.IGNORECASE)
 
 
-def filter_of(conditions: Mapping[str, Any], field: str) -> str:
+@dataclass(frozen=True)
+class Filter:
+    query: str  #: finds all indexed values that pass
+    passes: Callable[[Any], bool]
+    is_exact: bool = True  #: ``query`` finds no others
+    is_everything: bool = False  #: it has no condition, or an alternative without one
+
+
+def filter_of(conditions: Mapping[str, Any], field: str) -> Filter:
     """The filter for values whose ``field`` meets all conditions."""
     if not isinstance(conditions, Mapping) or not all(isinstance(name, str) for name in conditions):
         raise InvalidRequest(f"a filter is a dict of field names and values, not {conditions!r}")
-    return " ".join(f"({_condition(field, name, given)})" for name, given in conditions.items()) or "*"
+    return _all_of([_condition(field, name, given) for name, given in conditions.items()])
 
 
-def _condition(field: str, name: str, given: Any) -> str:
+def _all_of(parts: Sequence[Filter]) -> Filter:
+    return _joined(parts, " ", all)
+
+
+def _any_of(parts: Sequence[Filter]) -> Filter:
+    return _joined(parts, " OR ", any)
+
+
+def _joined(parts: Sequence[Filter], between: str, holds: Callable[[Iterable[bool]], bool]) -> Filter:
+    return Filter(
+        between.join(f"({one.query})" for one in parts) or "*",
+        lambda value: holds(one.passes(value) for one in parts),
+        is_exact=all(one.is_exact for one in parts),
+        is_everything=holds(one.is_everything for one in parts),
+    )
+
+
+def _negated(part: Filter) -> Filter:
+    return Filter(f"-({part.query})" if part.is_exact else "*", lambda value: not part.passes(value), part.is_exact)
+
+
+def _condition(field: str, name: str, given: Any) -> Filter:
     if not name.startswith("$"):
         inner = f"{field}.{name}"
         return filter_of(given, inner) if isinstance(given, Mapping) and given else _condition(inner, "$eq", given)
     if "." not in field and name in ("$eq", "$in", *_NEGATIONS, *_ORDERS):
         raise InvalidRequest(f'{name} needs a field, as in {{"year": {{"{name}": ...}}}}')
     if name in _NEGATIONS:
-        return f"-({_condition(field, _NEGATIONS[name], given)})"
+        return _negated(_condition(field, _NEGATIONS[name], given))
     if name in _ORDERS:
-        if given in (math.inf, -math.inf):  # a common way to leave a bound open, which JSON lacks
-            given = math.copysign(sys.float_info.max, given)
-        return f"{quoted(field)}{_ORDERS[name]}{_literal(field, given)}"
+        return _ordered(field, name, given)
     if name == "$eq":
-        return f"-has:{quoted(field)}" if given is None else f"{quoted(field)}={_literal(field, given)}"
+        return _equal(field, _stored(given))
     if name not in ("$in", "$and", "$or"):
         known = ", ".join(["$eq", "$in", *_NEGATIONS, *_ORDERS, "$and", "$or"])
         raise InvalidRequest(f"filters have no operator {name}; they have {known}")
     if not isinstance(given, (list, tuple, set, frozenset)):
         raise InvalidRequest(f"$in, $nin, $and and $or take a list, not {given!r}")
     if name == "$in":
-        return _one_of(field, given)
+        return _one_of(field, [_stored(one) for one in given])
     if not given:
         raise InvalidRequest(f"{name} needs at least one filter")
-    return (" " if name == "$and" else " OR ").join(f"({filter_of(one, field)})" for one in given)
+    return (_all_of if name == "$and" else _any_of)([filter_of(one, field) for one in given])
 
 
-def _one_of(field: str, given: Collection[Any]) -> str:
-    literals = {_literal(field, one) for one in given if one is not None}
-    found = f"{quoted(field)} IN [{', '.join(literals)}]"
+def _ordered(field: str, name: str, given: Any) -> Filter:
+    if given in (math.inf, -math.inf):  # a common way to leave a bound open, which JSON lacks
+        given = math.copysign(sys.float_info.max, given)
+    (sign, holds), stored = _ORDERS[name], _stored(given)
+    if (bound := _rank(stored)) is None:
+        raise InvalidRequest(f"{name} compares {field} with a number or a time, but not with {given!r}")
+    kind, limit = bound
+
+    def passes(value: Any) -> bool:
+        return any(rank and rank[0] == kind and holds(rank[1], limit) for rank in map(_rank, _members(value, field)))
+
+    return Filter(f"{quoted(field)}{sign}{_literal(stored)}", passes)
+
+
+def _equal(field: str, given: Any) -> Filter:
+    if given is None:
+        return Filter(f"-has:{quoted(field)}", lambda value: not any(map(_has_scalar, _members(value, field))))
+
+    def passes(value: Any) -> bool:
+        return any(_same(one, given) for one in _members(value, field))
+
+    if _is_comparable(given):
+        return Filter(f"{quoted(field)}={_literal(given)}", passes)
+    elements = [*filter(_is_comparable, given)][:_NARROWING_ELEMENTS_MAX] if isinstance(given, list) else []
+    return Filter(_all_of([_equal(field, one) for one in elements]).query, passes, is_exact=False)
+
+
+def _one_of(field: str, given: Collection[Any]) -> Filter:
+    scalars = {_identity(one) for one in given if _is_comparable(one)}
+    literals = {_literal(one) for _, one in scalars}
+    query = f"{quoted(field)} IN [{', '.join(literals)}]"
     # Unlike a=1, a IN [1] also finds the string "1".
     if strings := {quoted(one) for one in literals if not one.startswith('"')} - literals:
-        found = f"({found} -({quoted(field)} IN [{', '.join(strings)}]))"
-    return f"{found} OR -has:{quoted(field)}" if None in given else found
+        query = f"({query} -({quoted(field)} IN [{', '.join(strings)}]))"
+
+    def passes(value: Any) -> bool:
+        return any(_is_comparable(one) and _identity(one) in scalars for one in _members(value, field))
+
+    others = [_equal(field, one) for one in given if not _is_comparable(one)]
+    found = _any_of([Filter(query, passes), *others])
+    # A long list of alternatives would be beyond the limits of a query.
+    return found if found.is_exact else Filter("*", found.passes, is_exact=False)
 
 
-def _literal(field: str, given: Any) -> str:
-    (stored,) = json.loads(encode([given])[1])  # the form that it has in a value
-    if stored is None or isinstance(stored, (list, dict)):
-        raise InvalidRequest(
-            f"{field} can be compared with a string, a number or a boolean, but not with {given!r}; "
-            'for one of several values write {"$in": [...]}'
-        )
+def _stored(given: Any) -> Any:
+    """The form that it has in a value."""
+    return json.loads(encode([given])[1])[0]
+
+
+def _is_comparable(stored: Any) -> bool:
+    """Whether the index can compare a field with it."""
+    return len(stored.encode()) <= _COMPARED_BYTES_MAX if isinstance(stored, str) else isinstance(stored, (int, float))
+
+
+def _literal(stored: Any) -> str:
     return quoted(stored) if isinstance(stored, str) else json.dumps(stored)
+
+
+def _members(value: Any, path: str | None) -> Iterator[Any]:
+    """What a value has in a field, and all elements of the lists among that. A name may contain dots."""
+    if path is None:
+        yield value
+    if isinstance(value, list):
+        for element in value:
+            yield from _members(element, path)
+    elif isinstance(value, dict) and path is not None:
+        for name, member in value.items():
+            if path == name or path.startswith(name + "."):
+                yield from _members(member, None if path == name else path[len(name) + 1:])
+
+
+def _has_scalar(value: Any) -> bool:
+    if isinstance(value, (list, dict)):
+        return any(map(_has_scalar, value.values() if isinstance(value, dict) else value))
+    return value is not None
+
+
+def _identity(scalar: Any) -> tuple[bool, Any]:
+    """In Python True equals 1, but not in JSON."""
+    return isinstance(scalar, bool), scalar
+
+
+def _same(one: Any, other: Any) -> bool:
+    if isinstance(one, list) and isinstance(other, list):
+        return len(one) == len(other) and all(map(_same, one, other))
+    if isinstance(one, dict) and isinstance(other, dict):
+        return one.keys() == other.keys() and all(_same(member, other[name]) for name, member in one.items())
+    return _identity(one) == _identity(other)
+
+
+def _rank(stored: Any) -> tuple[str, Any] | None:
+    """Returns the kind of a number or a time, and what orders those of that kind. A time without a zone is in UTC."""
+    if isinstance(stored, (int, float)) and not isinstance(stored, bool):
+        return "number", stored
+    if not isinstance(stored, str) or not (parts := _TIME.fullmatch(stored)):
+        return None
+    day, clock, fraction, zone = parts.groups("")
+    try:
+        time = datetime.fromisoformat(f"{day}T{clock or '00:00'}{zone.upper().replace('Z', '')}")
+    except ValueError:
+        return None
+    return "time", (time if time.tzinfo else time.replace(tzinfo=timezone.utc), float(f"0.{fraction}"))

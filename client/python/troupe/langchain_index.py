@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import heapq
+from collections.abc import Iterable
 from typing import Any
 
 from .client import DatabaseClient
-from .errors import Conflict, InvalidRequest
-from .search import Hit
+from .errors import Compacted, Conflict, InvalidRequest
+from .langchain_filters import Filter
+from .protocol import Item
+from .search import Hit, SearchResult
 from .values import whole_number
 
+RESULTS_MAX = 10_000  #: that one search reaches, and also the most ``keys`` that it takes
 _PAGE_MAX = 1000
 _QUERY_BYTES_MAX = 8192
 
@@ -50,12 +55,44 @@ class Index:
                 raise Conflict(f"the collection {self._name} has {has}, not {needs}; change it, or name another one")
         self._prepared = True
 
-    def search(self, query: str | None, mode: str, limit: int, offset: int = 0, **options: Any) -> list[Hit]:
-        """As ``search`` of the client, but over as many pages as ``limit`` needs."""
-        if whole_number("the number of results", limit) < 0:
-            raise InvalidRequest(f"the number of results cannot be {limit}")
-        if query and mode == "semantic":  # the model reads only its beginning
-            query = query.encode()[:_QUERY_BYTES_MAX].decode(errors="ignore")
+    def search(
+        self, query: str | None, mode: str, limit: int, offset: int = 0, *, filter: Filter | str | None = None,
+        **options: Any,
+    ) -> list[Hit]:
+        """As ``search`` of the client, but with any filter and query, and over as many pages as ``limit`` needs."""
+        check_page(limit, offset)
+        query = query and _shortened(query, mode)
+        if not isinstance(filter, Filter) or filter.is_exact:
+            options["filter"] = filter.query if isinstance(filter, Filter) else filter
+            return self._pages(query, mode, limit, offset, **options)
+        keys = [one.key for one in self.passing(options.get("prefix") or self.prefix, filter)]
+        if (allowed := options.pop("keys", None)) is not None:
+            keys = [*set(keys).intersection(allowed)]
+        hits = [
+            hit for first in range(0, len(keys), RESULTS_MAX)
+            for hit in self._pages(query, mode, offset + limit, 0, keys=keys[first:first + RESULTS_MAX], **options)
+        ]
+        return (hits if len(keys) <= RESULTS_MAX else heapq.nlargest(len(hits), hits, _score))[offset:offset + limit]
+
+    def passing(self, prefix: str, filter: Filter) -> Iterable[Hit | Item]:
+        """Returns all values with this prefix that pass, however many they are, and also those that are not indexed."""
+        if self.finds_all(prefix) and (total := self._counted(prefix, filter.query).total) <= RESULTS_MAX:
+            hits = self._pages(None, "text", RESULTS_MAX, 0, prefix=prefix, filter=filter.query) if total else []
+            return [hit for hit in hits if filter.is_exact or filter.passes(hit.value)]
+        return (item for item in self._db.scan(prefix, items=True) if filter.passes(item.value))
+
+    def finds_all(self, prefix: str, filter: str | None = None) -> bool:
+        """Whether a search with this filter finds every key with the prefix."""
+        found = self._counted(prefix, filter)
+        try:
+            return found.total == self._db.count(prefix, revision=found.indexed_revision)
+        except Compacted:
+            return False
+
+    def _counted(self, prefix: str, filter: str | None) -> SearchResult:
+        return self._db.search(prefix=prefix, filter=filter, limit=1, values=False)
+
+    def _pages(self, query: str | None, mode: str, limit: int, offset: int, **options: Any) -> list[Hit]:
         hits: dict[str, Hit] = {}  # by key, since a write between two pages can repeat one
         while len(hits) < limit:
             page = self._db.search(
@@ -67,6 +104,27 @@ class Index:
             if not page.hits or (offset >= page.total and not page.counts_cut):
                 break
         return list(hits.values())
+
+
+def check_page(limit: int, offset: int) -> None:
+    for name, given in (("the number of results", limit), ("the offset", offset)):
+        if whole_number(name, given) < 0:
+            raise InvalidRequest(f"{name} cannot be {given}")
+
+
+def _shortened(query: str, mode: str) -> str:
+    """Returns what a node takes of a text of any length, such as a message with a pasted document."""
+    encoded = query.encode(errors="replace")
+    if len(encoded) > _QUERY_BYTES_MAX and mode != "semantic":  # A model reads only the beginning.
+        encoded = b" ".join(dict.fromkeys(encoded.split()))
+        if len(encoded) > _QUERY_BYTES_MAX:  # The question usually stands before the document, or after it.
+            half = _QUERY_BYTES_MAX // 2
+            encoded = encoded[:half - 1] + b" " + encoded[-half:]
+    return encoded[:_QUERY_BYTES_MAX].decode(errors="ignore")
+
+
+def _score(hit: Hit) -> float:
+    return hit.score
 
 
 def _source(embed: bool, dimension: int | None) -> str:

@@ -9,11 +9,12 @@ Its value has the item's "value", the "text" that the node searches, its "ttl", 
 from __future__ import annotations
 
 import asyncio
+import heapq
 import itertools
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta, timezone
-from typing import Any
+from typing import Any, Literal
 
 from langgraph.store.base import (
     BaseStore,
@@ -33,24 +34,30 @@ from langgraph.store.base import (
 )
 
 from . import protocol
+from .batches import OPERATIONS_MAX, groups, read_all
 from .client import DatabaseClient
 from .ends import duration
 from .errors import Forbidden, InvalidRequest
-from .langchain_filters import filter_of
-from .langchain_index import Index
+from .langchain_filters import Filter, filter_of
+from .langchain_index import RESULTS_MAX, Index, check_page
 from .langgraph_keys import parts_of, path_of
 from .search import Hit
 from .transactions import Compare, Delete, Put, Touch, Txn
-from .values import decode, encode
+from .values import decode, encode, key_text
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_TIMES = ("created_at", "updated_at")
+#: The most items and bytes of one write. One that waits for the node's model has to end within its time.
+_WRITE_MAX, _EMBEDDED_WRITE_MAX = (OPERATIONS_MAX, 4 << 20), (64, 128 << 10)
+_BYTES_OF_A_NUMBER = 24  #: of a vector, at most, in JSON
 
 
 class TroupeStore(BaseStore):
     """Keeps items in a collection, which its first use creates. The async methods run in threads.
 
     A query searches by meaning if there is an ``index``: with its "embed" and "dims", or else with the node's model.
-    Without an ``index`` it searches by words. TTLs are in minutes, as everywhere in LangGraph.
+    Without an ``index`` it searches by words. With ``index=False`` a search ignores its query, as LangGraph's own
+    stores do without an index. TTLs are in minutes, as everywhere in LangGraph.
     """
 
     supports_ttl = True
@@ -60,18 +67,20 @@ class TroupeStore(BaseStore):
         db: DatabaseClient,
         collection: str = "memories",
         *,
-        index: IndexConfig | None = None,
+        index: IndexConfig | Literal[False] | None = None,
         ttl: TTLConfig | None = None,
     ):
         config: Mapping[str, Any] = index or {}
         _check_members("index", config, "embed", "dims", "fields")
-        _check_members("ttl", ttl or {}, "default_ttl", "refresh_on_read")
+        # The nodes delete an item when it expires, so every sweep would find nothing, and no read has one to omit.
+        _check_members("ttl", ttl or {}, "default_ttl", "refresh_on_read", "sweep_interval_minutes", "omit_expired")
         if ("embed" in config) != ("dims" in config):
             raise InvalidRequest('index needs both "embed" and "dims", or neither for the model of the node')
-        self.index_config = index
+        self.index_config = None if index is False else index
+        self._takes_queries = index is not False
         self.ttl_config = ttl
         self.embeddings = ensure_embeddings(config["embed"]) if "embed" in config else None
-        self._index = Index(db, collection, embed=index is not None and self.embeddings is None)
+        self._index = Index(db, collection, embed=self.index_config is not None and self.embeddings is None)
         self._db = db
         self._dimension = config.get("dims")
         self._fields = config.get("fields") or ["$"]
@@ -103,9 +112,17 @@ class TroupeStore(BaseStore):
         self._index.prepare(self._dimension)
         results: list[Result] = []
         puts = {}
+        stored = read_all(self._db, (
+            self._key(op.namespace, op.key) for op in ops
+            if isinstance(op, GetOp) or (isinstance(op, PutOp) and op.value is not None)
+        ))
+        to_refresh = {}
         for op in ops:
             if isinstance(op, GetOp):
-                results.append(self._get(op))
+                found = stored.get(self._key(op.namespace, op.key))
+                results.append(Item(**self._members(found)) if found else None)
+                if found and op.refresh_ttl:
+                    to_refresh[found.key] = found
             elif isinstance(op, SearchOp):
                 results.append(self._search(op, queries.get(op.query or "")))
             elif isinstance(op, ListNamespacesOp):
@@ -116,26 +133,32 @@ class TroupeStore(BaseStore):
             else:
                 raise InvalidRequest(f"{op!r} is no operation of a store")
         # All are checked before the first is applied.
-        for write in [self._write(key, op, vectors) for key, op in puts.items()]:
-            self._db.txn(success=[write], embed=self._index.embed)
+        writes = [self._write(key, op, stored.get(key), vectors) for key, op in puts.items()]
+        self._refresh([*to_refresh.values()])
+        for group in groups(writes, *(_EMBEDDED_WRITE_MAX if self._index.embed else _WRITE_MAX)):
+            self._db.txn(success=group, embed=self._index.embed)
         return results
 
-    def _write(self, key: str, op: PutOp, vectors: Mapping[str, Any]) -> Put | Delete:
+    def _write(
+        self, key: str, op: PutOp, former: protocol.Item | None, vectors: Mapping[str, Any]
+    ) -> tuple[Put | Delete, int]:
+        """Returns the operation, and about how many bytes it has."""
         if op.value is None:
-            return Delete(key)
+            return Delete(key), len(key)
         if op.ttl is not None and not (isinstance(op.ttl, (int, float)) and op.ttl > 0):
             raise InvalidRequest(f"the ttl of an item is a positive number of minutes, not {op.ttl!r}")
         ttl = None if op.ttl is None else duration(op.ttl * 60)
         now = time.time_ns() // 1000
-        created = self._db.get(key, {}).get("created_at", now)
+        created = former.value["created_at"] if former and _is_item(former.value) else now
         value = {"value": op.value, "ttl": ttl, "created_at": created, "updated_at": now}
-        encode(value)
+        size, texts = len(key) + len(encode(value)[1]), self._texts(op)
         if self.embeddings is None:
-            return Put(key, {**value, "text": self._texts(op)}, ttl=ttl)
-        return Put(key, value, [vectors[text] for text in self._texts(op)] or None, ttl=ttl)
+            return Put(key, {**value, "text": texts}, ttl=ttl), size + sum(len(text.encode()) for text in texts)
+        own = [vectors[text] for text in texts]
+        return Put(key, value, own or None, ttl=ttl), size + _BYTES_OF_A_NUMBER * sum(map(len, own))
 
     def _texts(self, op: PutOp) -> list[str]:
-        if op.value is None or op.index is False:
+        if op.value is None or op.index is False or not self._takes_queries:
             return []
         fields = self._fields if op.index is None else op.index
         if not isinstance(fields, (list, tuple)):
@@ -145,27 +168,30 @@ class TroupeStore(BaseStore):
             return [_plain(value)]
         return list(dict.fromkeys(text for field in fields for text in get_text_at_path(value, field) if text))
 
-    def _get(self, op: GetOp) -> Item | None:
-        key = self._key(op.namespace, op.key)
-        found = self._db.get_item(key)
-        if found and op.refresh_ttl:
-            self._refresh([found])
-        return Item(**self._members(key, found.value)) if found else None
-
     def _search(self, op: SearchOp, vector: Any) -> list[SearchItem]:
-        hits = self._index.search(
-            op.query if op.query and vector is None else None,
-            "semantic" if op.query and self.index_config is not None else "text",
-            op.limit,
-            op.offset,
-            vector=vector,
-            prefix=self._key(op.namespace_prefix, ""),
-            filter=filter_of(op.filter, "value") if op.filter else None,
-            sort=None if op.query else "updated_at:desc",
-        )
+        prefix, filter = self._key(op.namespace_prefix, ""), filter_of(op.filter or {}, "value")
+        ranks = bool(op.query) and self._takes_queries
+        found: Sequence[Any]
+        if ranks:
+            hits = self._index.search(
+                op.query if vector is None else None, "text" if self.index_config is None else "semantic",
+                op.limit, op.offset, vector=vector, prefix=prefix, filter=filter if op.filter else None,
+            )
+            found = [hit for hit in hits if _is_item(hit.value)]
+        else:
+            found = self._newest(prefix, filter, op.limit, op.offset)
         if op.refresh_ttl:
-            self._refresh(hits)
-        return [SearchItem(**self._members(hit.key, hit.value), score=hit.score if op.query else None) for hit in hits]
+            self._refresh(found)
+        return [SearchItem(**self._members(one), score=one.score if ranks else None) for one in found]
+
+    def _newest(self, prefix: str, filter: Filter, limit: int, offset: int) -> Sequence[Hit | protocol.Item]:
+        """Lets the node sort if it has indexed all keys as items, and otherwise reads all that pass the filter."""
+        check_page(limit, offset)
+        is_reached = filter.is_exact and offset + limit <= RESULTS_MAX
+        if is_reached and self._index.finds_all(prefix, "has:value created_at>0 updated_at>0"):
+            return self._index.search(None, "text", limit, offset, prefix=prefix, filter=filter, sort="updated_at:desc")
+        items = (one for one in self._index.passing(prefix, filter) if _is_item(one.value))
+        return heapq.nsmallest(offset + limit, items, lambda one: (-one.value["updated_at"], one.key))[offset:]
 
     def _refresh(self, found: Sequence[Hit | protocol.Item]) -> None:
         # An item that was written meanwhile has a TTL of its own.
@@ -174,8 +200,8 @@ class TroupeStore(BaseStore):
             for one in found if one.value.get("ttl")
         ]
         try:
-            if touches:
-                self._db.txn(success=touches)
+            for first in range(0, len(touches), OPERATIONS_MAX):
+                self._db.txn(success=touches[first:first + OPERATIONS_MAX])
         except Forbidden as error:
             remedy = 'a read renews TTLs, unless the store has ttl={"refresh_on_read": False}'
             raise Forbidden(f"{error}; {remedy}", error.status, error.type) from error
@@ -184,7 +210,8 @@ class TroupeStore(BaseStore):
         conditions = op.match_conditions or ()
         begin = next((one.path for one in conditions if one.match_type == "prefix"), ())
         prefix = self._key(tuple(itertools.takewhile(lambda label: label != "*", begin)), "")
-        found = {tuple(parts_of(key, self._index.prefix)[:-1]) for key in self._db.scan(prefix, keys_only=True)}
+        keys = (key for key in self._db.scan(prefix, keys_only=True) if isinstance(key, str))
+        found = {tuple(parts_of(key, self._index.prefix)[:-1]) for key in keys}
         matching = {one[:op.max_depth] for one in found if all(_matches(one, condition) for condition in conditions)}
         return sorted(matching)[op.offset:op.offset + op.limit]
 
@@ -193,10 +220,17 @@ class TroupeStore(BaseStore):
             raise InvalidRequest(f"a namespace is a tuple of labels, such as ({namespace!r},)")
         return self._index.prefix + path_of(*namespace, key)
 
-    def _members(self, key: str, stored: Any) -> dict[str, Any]:
-        *namespace, name = parts_of(key, self._index.prefix)
-        times = {one: _EPOCH + timedelta(microseconds=stored[one]) for one in ("created_at", "updated_at")}
-        return {"namespace": tuple(namespace), "key": name, "value": stored["value"], **times}
+    def _members(self, found: Hit | protocol.Item) -> dict[str, Any]:
+        if not _is_item(found.value):
+            raise InvalidRequest(f"{found.key!r} is no item of a store; another program has written it")
+        *namespace, name = parts_of(key_text(found.key), self._index.prefix)
+        times = {one: _EPOCH + timedelta(microseconds=found.value[one]) for one in _TIMES}
+        return {"namespace": tuple(namespace), "key": name, "value": found.value["value"], **times}
+
+
+def _is_item(stored: Any) -> bool:
+    """Other programs may write keys into the collection."""
+    return isinstance(stored, dict) and "value" in stored and all(type(stored.get(one)) is int for one in _TIMES)
 
 
 def _check_members(name: str, given: Mapping[str, Any], *known: str) -> None:

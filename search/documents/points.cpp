@@ -48,21 +48,33 @@ public:
     in_.blanks();
     const bool is_there = path_.size() == field_.size() + 1;
     if (depth_left > 0 && (in_.sees('[') || (in_.sees('{') && !is_there))) {
+      std::string members; // of a point that is written with dotted names, as the columns of a table are
       in_.elements([&, is_object = in_.sees('{'), outer = path_.size()] {
         if (is_object) path_.append(unescaped(in_.name())) += '.';
         if ((field_ + '.').starts_with(path_))
           read(depth_left - 1);
-        else
-          in_.value();
+        else if (const auto value = in_.value(); value != "null" && is_member_of_point())
+          members.append(",\"").append(last_name()).append("\":").append(value);
         path_.resize(outer);
         return true;
       });
+      if (!members.empty()) add(point_in('{' + members.substr(1) + '}'));
     } else if (const auto value = in_.value(); is_there && value != "null") {
       add(value.starts_with('{') ? point_in(value) : std::nullopt);
     }
   }
 
 private:
+  /// Precondition: the path is one within the field.
+  std::string_view last_name() const {
+    return std::string_view{path_}.substr(field_.size() + 1, path_.size() - field_.size() - 2);
+  }
+
+  bool is_member_of_point() const {
+    constexpr std::string_view names[]{"lat", "latitude", "lng", "lon", "longitude", "type", "coordinates"};
+    return path_.starts_with(field_ + '.') && std::ranges::count(names, last_name()) > 0;
+  }
+
   void add(std::optional<grid_point> point) {
     if (++added_ > parts_per_document_max) return;
     facts_.push_back({points_field(field_),

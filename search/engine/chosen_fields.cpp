@@ -59,9 +59,9 @@ std::vector<text_part> embeddable_parts(const document& d, std::span<const std::
   for (std::size_t i = 0; i < std::max<std::size_t>(fields.size(), 1); ++i)
     for (const auto& part : content.texts) {
       if (part.is_number || (!fields.empty() && part.field != fields[i])) continue;
-      // Stored passages are offsets into this text, so fields get no spaces that release 0.4.0 did not add.
-      auto text =
-          std::ranges::count(html, part.field) > 0 ? text_of_html(part.text, part.field.empty()) : part.text;
+      // Stored passages are offsets into this text, so it keeps the rules with which it was first embedded.
+      const auto rules = part.field.empty() ? html_rules::boundaries : html_rules::plain;
+      auto text = std::ranges::count(html, part.field) > 0 ? text_of_html(part.text, rules) : part.text;
       if (!text.empty()) out.push_back({part.field, std::move(text)});
     }
   return out;

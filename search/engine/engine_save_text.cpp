@@ -25,19 +25,27 @@ std::uint32_t checksum_of(const corpus::entry& d) {
   return d.value.is_handle() ? ~d.value.checksum() + type : crc32c(d.value.view(), type);
 }
 
-/// Is added to saved checksums. One without it is of a value that was indexed as release 0.4.0 does.
-constexpr std::uint32_t later_rules_mark = 0x100;
+/// One of these is added to a saved checksum. It names the release by whose rules the value was indexed.
+constexpr std::uint32_t rules_of_0_4 = 0;
+constexpr std::uint32_t rules_of_0_5 = 0x100;
+constexpr std::uint32_t current_rules = 0x200;
 
-/// Few values are, and to find them takes less time than to index all.
-bool is_indexed_differently_since_0_4(const document& d, const engine_settings& s) {
+/// To find these values takes less time than to index all.
+bool is_indexed_differently_since(std::uint32_t rules, const document& d, const engine_settings& s) {
+  if (rules != rules_of_0_4 && rules != rules_of_0_5) return true;
   const auto content = extract(d, s.searched, {}, {}, s.infix);
-  return content.is_partial || std::ranges::any_of(content.texts, [&](const text_part& part) {
-           if (part.is_number) return parse_json_number(part.text) > number_word_max;
-           const bool is_html = std::ranges::count(s.html, part.field) > 0;
-           const auto text = is_html ? text_of_html(part.text) : part.text;
-           return (is_html && text != text_of_html(part.text, false)) ||
-                  (part.has_codes && !grouped_numbers(text).empty());
-         });
+  if (rules == rules_of_0_4 && content.is_partial) return true;
+  if (std::ranges::any_of(
+          s.geo, [&](const std::string& field) { return d.value.find(field + '.') != d.value.npos; }))
+    return true;
+  const auto former_html = rules == rules_of_0_4 ? html_rules::plain : html_rules::boundaries;
+  return std::ranges::any_of(content.texts, [&](const text_part& part) {
+    if (part.is_number) return true;
+    const bool is_html = std::ranges::count(s.html, part.field) > 0;
+    const auto text = is_html ? text_of_html(part.text) : part.text;
+    return (is_html && text != text_of_html(part.text, former_html)) ||
+           (rules == rules_of_0_4 && part.has_codes && !grouped_numbers(text).empty());
+  });
 }
 
 /// Changes with most rules of extraction and analysis. For the others the file gets a new version.
@@ -116,7 +124,7 @@ void engine::write_text(index_writer& out) const {
       out.number(shared);
       out.text(one.key.substr(shared));
       out.number(one.mod_revision.value);
-      out.value(checksum_of(one) + size_mark(one, i.settings.scope) + later_rules_mark);
+      out.value(checksum_of(one) + size_mark(one, i.settings.scope) + current_rules);
       before = one.key;
       out.may_pause(200 + one.value.size() / 4);
     }
@@ -171,9 +179,8 @@ bool engine::impl::confirm(doc_id d, loaded_values& saved) {
   const auto now = docs.at(d);
   if (!former.is_loaded || former.mod_revision != now.mod_revision) return false;
   const auto mark = former.checksum - checksum_of(now) - size_mark(now, settings.scope);
-  if (mark == 0) text_changes += text_change_bytes; // so that it is saved with the mark
-  const bool same =
-      mark == later_rules_mark || (mark == 0 && !is_indexed_differently_since_0_4(document_of(d), settings));
+  if (mark != current_rules) text_changes += text_change_bytes; // so that it is saved with the current mark
+  const bool same = mark == current_rules || !is_indexed_differently_since(mark, document_of(d), settings);
   saved.confirmed += same ? 1 : 0;
   return same;
 }

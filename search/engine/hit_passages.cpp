@@ -3,9 +3,12 @@
 #include "base/utf8.hpp"
 #include "command/limits.hpp"
 #include "search/engine/chosen_fields.hpp"
+#include "search/text/highlighter.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
+#include <set>
 
 namespace troupe::search {
 
@@ -35,18 +38,78 @@ std::vector<field_run> field_runs(std::vector<text_part> parts) {
   return runs;
 }
 
+/// What a passage with all the words gets, as does a value of average length (fusion.hpp).
+constexpr double share_of_all_words = 0.6;
+
+/// Rare words weigh more. Unlike BM25's weight, this one stays well above 0 among few values.
+double weight_of_terms(const search_plan& p, const std::set<std::string>& terms) {
+  double sum = 0;
+  for (const auto& term : terms)
+    if (const auto with_term = p.index.text->documents_with(term, p.view()); with_term > 0)
+      sum += std::log1p(static_cast<double>(p.view()->documents()) / static_cast<double>(with_term));
+  return sum;
+}
+
+std::set<std::string> terms_of_query(const search_plan& p) {
+  const std::string_view query = p.request.query;
+  std::vector<token> tokens;
+  p.words().analyze(query, tokens);
+  std::set<std::string> terms;
+  for (const auto& one : tokens)
+    if (!p.words().is_stop_word(query.substr(one.begin, one.end - one.begin))) terms.emplace(one.term);
+  return terms;
+}
+
+/// Returns for each passage how much of the query's words it has, from 0 to 1.
+std::vector<double> shares_of_words(const search_plan& p, doc_id d,
+                                    std::span<const search_passage> passages) {
+  const auto& words = p.query.all_words ? *p.query.all_words : *p.query.tree;
+  const auto& settings = p.index.settings;
+  const auto text = embeddable_text(p.index.document_of(d), settings.embedded, settings.html);
+  std::vector<double> shares;
+  auto most = weight_of_terms(p, terms_of_query(p));
+  for (const auto& one : passages) {
+    const auto begin = cut_utf8(text, one.begin).size();
+    extracted content{{{"", text.substr(begin, cut_utf8(text, one.end).size() - begin)}}, {}};
+    const auto bytes = content.texts.front().text.size();
+    p.pacing.spend(2'000 + (30 + p.request.query.size()) * bytes);
+    std::set<std::string> found;
+    for (const auto& snippet :
+         highlight(content, words, p.words(), {.bytes_max = bytes + 240, .snippets_max = 1}))
+      for (const auto& [from, to] : snippet.marks) {
+        std::vector<token> tokens;
+        p.words().analyze(std::string_view{snippet.text}.substr(from, to - from), tokens);
+        for (const auto& word : tokens)
+          found.emplace(word.term);
+      }
+    most = std::max(most, shares.emplace_back(weight_of_terms(p, found)));
+  }
+  for (auto& share : shares)
+    share = most > 0 ? share / most : 0;
+  return shares;
+}
+
 } // namespace
 
-std::vector<search_passage> best_passages(const search_context& c, doc_id d) {
-  if (!c.wants_vectors() || !c.vectors->contains(d)) return {};
-  const auto& ranges = c.index.value_embeddings[d].passages;
-  c.pacing.spend((10 + ranges.size()) * c.request.vector.size());
-  const auto scores = c.vectors->scores_of(c.vectors->probe(c.request.vector), d);
+std::vector<search_passage> best_passages(const search_plan& p, doc_id d, const meaning_scale* scale) {
+  if (!p.wants_vectors() || !p.vectors->contains(d)) return {};
+  const auto& ranges = p.index.value_embeddings[d].passages;
+  p.pacing.spend((10 + ranges.size()) * p.request.vector.size());
+  const auto scores = p.vectors->scores_of(p.vectors->probe(p.request.vector), d);
   std::vector<search_passage> all;
   for (std::uint32_t i = 0; i < std::min(ranges.size(), scores.size()); ++i)
     all.push_back({i, {}, {}, ranges[i].begin, ranges[i].end, scores[i]});
-  std::ranges::sort(all, {}, [](const search_passage& p) { return std::pair{-p.score, p.number}; });
-  return {all.begin(), all.begin() + std::min<std::ptrdiff_t>(std::ssize(all), c.request.passages)};
+  std::vector<double> fused(all.size());
+  if (scale != nullptr && all.size() > 1 && p.query.tree && p.request.text_weight > 0) {
+    fused = shares_of_words(p, d, all);
+    for (std::size_t i = 0; i < all.size(); ++i)
+      fused[i] = p.request.text_weight * share_of_all_words * fused[i] +
+                 p.request.vector_weight * scale->share_of(scores[i]);
+  }
+  std::ranges::sort(all, {}, [&](const search_passage& one) {
+    return std::tuple{-fused[one.number], -one.score, one.number};
+  });
+  return {all.begin(), all.begin() + std::min<std::ptrdiff_t>(std::ssize(all), p.request.passages)};
 }
 
 std::vector<search_passage> passages_with_text(std::span<const search_passage> best,

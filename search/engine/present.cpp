@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::size_t merged_warnings_max = 16;
 
-void fill_hit(const ranked_hit& r, search_hit& hit, std::size_t& highlight_bytes) {
+void fill_hit(const ranked_hit& r, const std::optional<meaning_scale>& scale, search_hit& hit,
+              std::size_t& highlight_bytes) {
   const auto& p = *r.plan;
   const auto e = p.index.docs.at(r.doc);
   hit.key = e.key;
@@ -28,7 +29,7 @@ void fill_hit(const ranked_hit& r, search_hit& hit, std::size_t& highlight_bytes
     hit.vectors = p.index.value_embeddings[r.doc].stored;
   if (p.request.passages != 0) {
     hit.value = e.value;
-    hit.passages = best_passages(p, r.doc);
+    hit.passages = best_passages(p, r.doc, or_null(scale));
   } else if (p.request.values) {
     hit.value = e.value;
     p.pacing.spend(p.request.select.empty() ? 100 : 5 * e.value.size());
@@ -73,8 +74,11 @@ search_result present(std::span<const search_plan> plans, ranked_result ranked, 
     ranked.hits.insert(ranked.hits.end(), group.followers.begin(), group.followers.end());
   const auto page = std::span{ranked.hits}.subspan(offset);
   out.hits.reserve(page.size());
+  std::optional<meaning_scale> scale;
+  if (const auto& asked = plans.front().request; asked.passages != 0 && asked.mode == search_mode::hybrid)
+    scale.emplace(plans);
   for (auto highlight_bytes = highlight_bytes_max; const auto& r : page)
-    fill_hit(r, out.hits.emplace_back(), highlight_bytes);
+    fill_hit(r, scale, out.hits.emplace_back(), highlight_bytes);
   for (const auto& p : plans) {
     if (p.request.explain) explain_hits(p, page, out.hits);
     for (auto& warning : collection_warnings(p, out.total == 0))
@@ -83,6 +87,7 @@ search_result present(std::span<const search_plan> plans, ranked_result ranked, 
   }
   for (auto& warning : comparison_warnings(plans, out.total == 0))
     out.warnings.push_back(std::move(warning));
+  std::ranges::move(query_warnings(plans, out.total == 0), std::back_inserter(out.warnings));
   for (auto i = groups.size(); i-- > 0;) {
     const auto followers = out.hits.end() - std::ssize(groups[i].followers);
     out.hits[i].group_count = groups[i].count;

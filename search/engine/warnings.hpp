@@ -16,6 +16,8 @@ std::vector<std::string> filter_mistakes(const search_plan& p);
 std::string_view advice_for_string(std::string_view text);
 /// Warns of comparisons that are spelt otherwise than the values of all engines of a search.
 std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing);
+/// Warns where partial matches are sorted with the others, and where only a filter finds what was typed.
+std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool found_nothing);
 /// They name the collection, and count if one engine of a search has them.
 std::vector<std::string> collection_warnings(const search_plan& p, bool found_nothing);
 /// For the status of a collection: the settings that do not work on these values.

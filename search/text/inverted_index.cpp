@@ -42,7 +42,7 @@ field_number inverted_index::begin_part(std::string_view field, std::size_t word
   return f;
 }
 
-void inverted_index::end_part(std::size_t words, std::span<const term_number> first_terms) {
+void inverted_index::end_part(std::size_t words, std::span<const term_number> first_terms, bool is_number) {
   ++parts_;
   length_ += static_cast<std::uint32_t>(words);
   part_fields_.back().words += static_cast<std::uint32_t>(words);
@@ -50,7 +50,8 @@ void inverted_index::end_part(std::size_t words, std::span<const term_number> fi
   std::uint64_t hash = 0;
   for (const auto t : first_terms.first(words))
     hash = short_texts::add_term(hash, hash_of(t));
-  wholes_.push_back(static_cast<std::uint32_t>(hash));
+  const auto of_text = static_cast<std::uint32_t>(hash);
+  wholes_.push_back(is_number ? short_texts::hash_of_number(of_text) : of_text);
 }
 
 void inverted_index::count_field(field_number f, std::uint32_t words) {

@@ -59,7 +59,7 @@ public:
   /// Adds a document: call add_part() for each of its texts in order, then commit(), which inserts or
   /// replaces it. `term_of` returns the term of a word; it is called once for each word of the dictionary.
   template <class Tokens, class TermOf>
-  void add_part(std::string_view field, const Tokens& tokens, TermOf term_of) {
+  void add_part(std::string_view field, const Tokens& tokens, TermOf term_of, bool is_number = false) {
     const auto f = begin_part(field, std::size(tokens));
     std::array<term_number, short_texts::words_max> first_terms{};
     std::size_t words = 0;
@@ -73,7 +73,7 @@ public:
       if (words < first_terms.size()) first_terms[words] = entries_[w].term;
       ++words;
     }
-    end_part(words, first_terms);
+    end_part(words, first_terms, is_number);
   }
   /// The words are terms.
   template <class Tokens>
@@ -197,7 +197,7 @@ private:
   };
   field_number begin_part(std::string_view field, std::size_t words);
   /// `first_terms`: of the first words, as far as there are any.
-  void end_part(std::size_t words, std::span<const term_number> first_terms);
+  void end_part(std::size_t words, std::span<const term_number> first_terms, bool is_number);
   term_id intern(std::string_view word) {
     const auto w = words_.intern(word);
     entries_.grow_to(w + std::size_t{1});

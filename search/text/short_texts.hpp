@@ -41,6 +41,9 @@ public:
     return hash ^ hash >> 32;
   }
 
+  /// A JSON number has another hash than the text of its digits, so that the text can rank higher.
+  static std::uint32_t hash_of_number(std::uint32_t of_text) { return ~of_text; }
+
   /// `hash`: the lower half of what add_term() has returned.
   void add(const slot_table& slots, std::uint32_t hash, slot_t s);
   /// Calls use(i, slot) once for each live slot with a text of hashes[i], until it returns false for that i.

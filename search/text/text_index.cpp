@@ -112,8 +112,8 @@ void text_index::put(doc_id d, const extracted& content, const blob& value, cons
       if (number.end - number.begin == part.text.size()) impl_->index.add_whole_text(number.digits);
     }
     if (!numbers.empty()) std::ranges::stable_sort(tokens, {}, &token::position);
-    impl_->index.add_part(part.field, tokens,
-                          [&](std::string_view word) { return impl_->words->stem(word); });
+    impl_->index.add_part(
+        part.field, tokens, [&](std::string_view word) { return impl_->words->stem(word); }, part.is_number);
   }
   impl_->index.commit(d, content.facts, value, replaced);
   if (tokens.capacity() > impl_->index.scratch_kept()) tokens = std::vector<token>{};

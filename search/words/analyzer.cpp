@@ -395,7 +395,7 @@ std::vector<std::string_view> analyzer::correct_words_from(std::string_view begi
 std::vector<std::string> analyzer::other_beginnings(std::string_view beginning,
                                                     std::string_view typed) const {
   if (impl_->is_turkish && typed.find('I') != std::string_view::npos) return {with_dotted_i(beginning)};
-  return impl_->has_umlaut_e ? umlaut_spellings(beginning) : std::vector<std::string>{};
+  return impl_->has_umlaut_e ? umlaut_spellings(beginning) : yo_spellings(beginning);
 }
 
 std::size_t analyzer::memory_bytes() const {

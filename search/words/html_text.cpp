@@ -46,7 +46,7 @@ bool is_footnote(std::string_view before, bool is_raised, std::string_view text)
 
 class html_reader {
 public:
-  html_reader(std::string_view html, bool sets_apart) : rest_(html), sets_apart_(sets_apart) {}
+  html_reader(std::string_view html, html_rules rules) : rest_(html), rules_(rules) {}
 
   std::string run() {
     while (!rest_.empty()) {
@@ -54,17 +54,46 @@ public:
       add(rest_.substr(0, 1));
       rest_.remove_prefix(1);
     }
+    end_paragraph();
     if (out_.ends_with(' ')) out_.pop_back();
     return std::move(out_);
   }
 
 private:
+  /// Where text within a ruby element goes.
+  enum class ruby_part : std::uint8_t { base, reading, parenthesis };
+
   void add(std::string_view text) {
+    if (ruby_part_ == ruby_part::reading && (text.size() != 1 || html_spaces.find(text.front()) == text.npos))
+      readings_ += text;
+    if (ruby_part_ != ruby_part::base) return;
+    // Neighbouring readings are those of one word.
+    if (!in_ruby_ && !readings_.empty() && readings_.back() != ' ') readings_ += ' ';
     if (std::exchange(at_boundary_, false) && !text.empty() && may_be_in_word(text.front())) add(" ");
     if (text.size() != 1 || html_spaces.find(text.front()) == std::string_view::npos)
       out_ += text;
     else if (!out_.empty() && out_.back() != ' ')
       out_ += ' ';
+  }
+
+  void end_paragraph() {
+    ruby_part_ = ruby_part::base;
+    in_ruby_ = false;
+    add(" ");
+    out_ += std::exchange(readings_, {});
+  }
+
+  /// Returns false if it is no tag of ruby. The end tags of rt and rp may be left out.
+  bool take_ruby(std::string_view name, bool closes) {
+    const auto is = [&](std::string_view element) { return ascii::equal_ignoring_case(name, element); };
+    const bool is_reading = is("rt") || is("rtc");
+    if (rules_ != html_rules::ruby || !(is("ruby") || is("rb") || is("rp") || is_reading)) return false;
+    if (is("ruby")) in_ruby_ = !closes;
+    ruby_part_ = closes       ? ruby_part::base
+                 : is_reading ? ruby_part::reading
+                 : is("rp")   ? ruby_part::parenthesis
+                              : ruby_part::base;
+    return true;
   }
 
   void skip(std::size_t bytes) { rest_.remove_prefix(std::min(bytes, rest_.size())); }
@@ -108,14 +137,15 @@ private:
     }
     const bool is_empty = *(rest_.data() - 1) == '/';
     skip(1);
-    if (!is_inline_element(name)) add(" ");
+    if (take_ruby(name, closes)) return true;
+    if (!is_inline_element(name)) end_paragraph();
     const auto is = [&](std::string_view element) { return ascii::equal_ignoring_case(name, element); };
     const bool is_shifted = is("sup") || is("sub");
     if (is_shifted && !closes) in_footnote_ = is_footnote(out_, is("sup"), rest_);
     const bool is_apart = is_shifted ? in_footnote_
                                      : is("q") || is("s") || is("del") || is("strike") ||
                                            (closes && is("a") && rest_.starts_with("<a"));
-    at_boundary_ = at_boundary_ || (sets_apart_ && is_apart);
+    at_boundary_ = at_boundary_ || (rules_ != html_rules::plain && is_apart);
     if (!closes && !is_empty && (is("script") || is("style") || is("template"))) skip_content_of(name);
     return true;
   }
@@ -158,7 +188,10 @@ private:
   }
 
   std::string_view rest_;
-  bool sets_apart_;
+  html_rules rules_;
+  bool in_ruby_ = false;
+  ruby_part ruby_part_ = ruby_part::base;
+  std::string readings_; ///< of the current paragraph
   bool in_footnote_ = false;
   bool at_boundary_ = false; ///< a word that follows needs a space
   std::string out_;
@@ -166,8 +199,8 @@ private:
 
 } // namespace
 
-std::string text_of_html(std::string_view html, bool sets_apart) {
-  return html_reader{html, sets_apart}.run();
+std::string text_of_html(std::string_view html, html_rules rules) {
+  return html_reader{html, rules}.run();
 }
 
 } // namespace troupe::search

@@ -121,6 +121,18 @@ std::vector<std::string> umlaut_spellings(std::string_view beginning) {
   return all;
 }
 
+std::vector<std::string> yo_spellings(std::string_view beginning) {
+  constexpr std::string_view ye = "е";
+  constexpr std::string_view yo = "ё";
+  std::string plain{beginning};
+  replace_letter(plain, yo, ye);
+  if (plain != beginning) return {plain};
+  std::vector<std::string> all;
+  for (auto at = plain.find(ye); at != std::string::npos; at = plain.find(ye, at + ye.size()))
+    all.emplace_back(plain).replace(at, ye.size(), yo);
+  return all;
+}
+
 std::span<const std::string_view> joined_articles(std::string_view language) {
   if (language == "french") return french;
   if (language == "italian") return italian;

@@ -39,4 +39,7 @@ std::span<const std::string_view> joined_articles(std::string_view language);
 /// Removes the accents of Latin letters, and writes ligatures as two letters. `out` is overwritten.
 void remove_accents(std::string_view term, std::string& out);
 
+/// Russians often write е for ё, which a word has at most once. Returns the other spellings of a beginning.
+std::vector<std::string> yo_spellings(std::string_view beginning);
+
 } // namespace troupe::search

@@ -55,7 +55,7 @@ TEST_F(retrieval, passages_come_best_first_and_outlive_their_value) {
   EXPECT_NEAR(hit.passages.at(1).score, 0.6, 1e-6);
   auto by_words = hybrid_ask_of("two", {1, 0});
   by_words.min_similarity = 0.99;
-  EXPECT_EQ(first(by_words).passages, hit.passages);
+  EXPECT_THAT(pieces(first(by_words)), ElementsAre("2 [10:15]three", "1 [6:9]two"));
   EXPECT_THAT(first(text_ask_of("two")).passages, IsEmpty()); // after a fallback
   erase("a");
   EXPECT_THAT(pieces(hit), ElementsAre("2 [10:15]three", "0 [0:5]één"));

@@ -16,11 +16,15 @@ constexpr std::uint32_t guessed_text_documents_max = 256;
 constexpr std::size_t few_completions = 256;
 constexpr std::uint32_t few_added_bytes = 3;
 
+/// Of a JSON number that equals the query, which it often does by chance. It counts only where no text does.
+constexpr double number_weight = 0.75;
+
 struct whole_text {
   std::uint32_t hash = 0;
   std::uint32_t words = 0;
   double weight = 1;
   bool is_code = false; ///< a field may have it as several groups of digits
+  bool is_number = false;
 };
 
 /// The fewer letters are missing, the likelier a word was meant.
@@ -43,9 +47,12 @@ std::vector<whole_text> texts_of(const index_view& view, const query_node& whole
     }
     if (words < child.terms.size()) continue;
     if (child.tag != query_node::type::prefix) {
-      const bool is_code = words == 1 && child.terms[0].size() >= grouped_digits_min &&
-                           std::ranges::all_of(child.terms[0], ascii::is_digit);
-      texts.push_back({static_cast<std::uint32_t>(hash), words, child.weight, is_code});
+      const auto of_text = static_cast<std::uint32_t>(hash);
+      const bool is_digits = words == 1 && std::ranges::all_of(child.terms[0], ascii::is_digit);
+      const bool is_code = is_digits && child.terms[0].size() >= grouped_digits_min;
+      texts.push_back({of_text, words, child.weight, is_code});
+      if (is_digits)
+        texts.push_back({short_texts::hash_of_number(of_text), words, child.weight, false, true});
       continue;
     }
     const auto& completions = completions_of(child.text);
@@ -92,13 +99,22 @@ std::vector<weighted_match> find_wholes(const index_view& view, const query_node
   std::vector<weighted_match> found;
   found.reserve(having.size());
   std::pair<std::uint32_t, double> known_idf{0, 0}; // neighbours mostly have the same number of documents
-  for (const auto& [s, i] : having) {
+  const auto share_of_field = [&](slot_t s, const whole_text& text) {
     pacing.spend(20);
-    if (!counts(i)) continue;
-    auto share = fields.share_of_field_with(index, s, texts[i].words);
-    for (std::size_t groups = 2; share == 0 && texts[i].is_code && groups <= short_texts::words_max; ++groups)
+    auto share = fields.share_of_field_with(index, s, text.words);
+    for (std::size_t groups = 2; share == 0 && text.is_code && groups <= short_texts::words_max; ++groups)
       share = fields.share_of_field_with(index, s, groups);
-    const auto weight = texts[i].weight * share;
+    return share;
+  };
+  const bool text_leads =
+      std::ranges::any_of(texts, &whole_text::is_number) && std::ranges::any_of(having, [&](const auto& one) {
+        const auto& text = texts[one.second];
+        return !text.is_number && text.weight == 1 && share_of_field(one.first, text) > 0;
+      });
+  for (const auto& [s, i] : having) {
+    if (!counts(i) || (texts[i].is_number && text_leads)) continue;
+    const auto weight =
+        texts[i].weight * share_of_field(s, texts[i]) * (texts[i].is_number ? number_weight : 1);
     if (weight == 0) continue;
     if (known_idf.first != documents[i])
       known_idf = {documents[i], bm25::idf(view.documents(), documents[i])};

@@ -1,0 +1,143 @@
+// Questions that people ask of a table or a manual without tuning anything.
+
+#include "catalog_support.hpp"
+#include "search/engine/chosen_fields.hpp"
+
+#include <gmock/gmock.h>
+
+namespace troupe::search::engine_defaults_tests {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+TEST(sorted_partial_matches, get_a_warning_unless_the_caller_has_chosen_them) {
+  store s;
+  s.add_collection("c", {},
+                   {R"({"a":"sleeping bag","price":50})", R"({"a":"rope in a bag","price":5})",
+                    R"({"a":"tent"})", R"({"a":"stove"})", R"({"a":"lamp"})"});
+  auto asked = plain_ask_of("sleeping bag");
+  EXPECT_THAT(s.answer(asked).warnings, IsEmpty());
+  asked.sort = "price";
+  for (const auto* collection : {"c", ""}) {
+    asked.collection = collection;
+    EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/1", "c/0"));
+    EXPECT_THAT(s.answer(asked).warnings, ElementsAre(HasSubstr("(1 of them); fill=0")));
+    s.put("outside", R"({"a":"mat"})");
+  }
+  const key_ranges complete{{"c/0"}};
+  EXPECT_THAT(s.answer(asked, &complete).warnings, IsEmpty());
+  for (const std::uint32_t fill : {0U, 10U}) {
+    asked.fill = fill;
+    EXPECT_THAT(s.answer(asked).warnings, IsEmpty());
+  }
+}
+
+TEST(a_text_that_is_the_query, leads_the_numbers_that_equal_or_continue_it) {
+  keys books{R"({"title":"1984","about":"A long account of a state that watches all of its citizens"})",
+             R"({"title":"Emma","votes":1984})", R"({"title":"Ivanhoe","votes":19843})",
+             R"({"title":"All about 1815"})", R"({"title":"Waverley","year":1815})"};
+  books.resize(40, R"({"title":"Some other book","votes":7})");
+  for (const auto& fields : {keys{}, keys{"title", "about", "votes", "year"}}) {
+    store s;
+    s.add_collection("c", {.prefix = {}, .fields = fields}, books);
+    for (const bool is_typed : {false, true})
+      EXPECT_EQ(keys_of(s.answer(plain_ask_of("1984", is_typed))).at(0), "c/0");
+    auto hybrid = plain_ask_of("1984");
+    hybrid.mode = search_mode::hybrid;
+    hybrid.vector = {1, 0};
+    EXPECT_EQ(keys_of(s.answer(hybrid)).at(0), "c/0");
+    EXPECT_THAT(s.find("1815"), ElementsAre("c/4", "c/3")) << "without such a text, the number is exact";
+  }
+}
+
+TEST(a_value_that_is_no_word, gets_the_filter_that_finds_it) {
+  store s;
+  s.add_collection("c", {},
+                   {R"({"title":"Emma","isbn":439023483,"net price":-2.5})", R"({"title":"Ivanhoe"})"});
+  s.add_collection("d", {.prefix = {}, .fields = {"title"}},
+                   {R"({"title":"Emma","code":"X \"1\"","year":1815})"});
+  for (const auto& [query, filter] : {std::pair{"439023483", "isbn=439023483"},
+                                      {"0439023483", "isbn=439023483"},
+                                      {"0-439-02348-3", "isbn=439023483"},
+                                      {"Emma isbn 439023483", "isbn=439023483"},
+                                      {"-2.5", R"("net price"=-2.5)"},
+                                      {"1815", "year=1815"},
+                                      {R"(X "1")", R"(code="X \"1\"")"}}) {
+    EXPECT_THAT(s.answer(plain_ask_of(query)).warnings,
+                ElementsAre(HasSubstr("the filter " + std::string{filter} + " finds it")));
+    search_request filtering;
+    filtering.filter = filter;
+    EXPECT_EQ(s.answer(filtering).total, 1U) << filter;
+    const key_ranges other{{"c/1"}};
+    EXPECT_THAT(s.answer(plain_ask_of(query), &other).warnings, IsEmpty());
+  }
+  for (const auto* query : {"439023484", "Emma", "nothing", "000000"})
+    EXPECT_THAT(s.answer(plain_ask_of(query)).warnings, IsEmpty()) << query;
+}
+
+TEST(passages_of_a_hybrid_search, are_chosen_by_words_too) {
+  model_store s;
+  s.put_passages("a", "The root of a path. Set root_path here. A proxy.",
+                 {{{0, 19}, {20, 39}, {40, 48}}, {1, 0, 4, 3, 3, 4}});
+  const auto numbers = [&](search_request asked) {
+    asked.syntax = search_syntax::plain;
+    asked.passages = 3;
+    std::vector<std::uint32_t> out;
+    const auto found = s.answer(asked);
+    for (const auto& one : found.hits.at(0).passages)
+      out.push_back(one.number);
+    return out;
+  };
+  auto asked = hybrid_ask_of("root_path", {1, 0});
+  EXPECT_THAT(numbers(asked), ElementsAre(1, 0, 2));
+  EXPECT_THAT(numbers(hybrid_ask_of("what is a gateway", {1, 0})), ElementsAre(0, 1, 2));
+  asked.text_weight = 0;
+  EXPECT_THAT(numbers(asked), ElementsAre(0, 1, 2));
+}
+
+TEST(a_russian_beginning, is_found_with_and_without_the_dots_of_yo) {
+  for (const auto* language : {"russian", "english"}) {
+    store s;
+    s.add_collection("c", {.prefix = {}, .language = language},
+                     {R"("ёлка")", R"("перелёт")", R"("зеленый")"});
+    for (const auto& [typed, key] :
+         {std::pair{"ел", "c/0"}, {"ёл", "c/0"}, {"переле", "c/1"}, {"зелё", "c/2"}}) {
+      const auto found = s.answer(plain_ask_of(typed, true));
+      ASSERT_THAT(keys_of(found), ElementsAre(key)) << typed;
+      EXPECT_EQ(marked_in(found.hits[0]).size(), 1U);
+    }
+  }
+}
+
+TEST(text_with_ruby, is_found_by_its_characters_and_by_its_reading) {
+  store s;
+  s.add_collection(
+      "c", {.prefix = {}, .html = {"a"}},
+      {R"x({"a":"<ruby>学<rt>がっ</rt>校<rt>こう</rt></ruby>へ行く"})x",
+       R"x({"a":"<p><ruby>学<rp>(</rp><rt>がっ</rt><rp>)</rp></ruby><RUBY><rb>校<rt>こう</RUBY>へ行く</p>"})x"});
+  for (const auto* query : {"\"学校へ\"", "\"がっこう\""})
+    EXPECT_EQ(s.answer(text_ask_of(query)).total, 2U) << query;
+  // The offsets of stored passages stay right.
+  EXPECT_EQ(embeddable_text({"", s.values.at("c/0").json, media_type::json, {}}, {}, keys{"a"}),
+            "学 がっ 校 こう へ行く");
+}
+
+TEST(a_point, may_be_two_columns_with_dotted_names) {
+  store s;
+  s.add_collection("c", {.prefix = {}, .geo = {"at", "shop.at"}},
+                   {R"({"at.lat":1,"name":"x","at.lng":"2","at.name":"y"})",
+                    R"({"at.lat":null,"at.lng":null})", R"({"at.lat":1})",
+                    R"({"shop":[{"at.latitude":1,"at.lon":2}]})"});
+  search_request asked;
+  asked.near = geo_near{"at", 1, 2, 5};
+  EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/0"));
+  EXPECT_THAT(s.answer(asked).warnings, Contains(HasSubstr(R"(invalid point in "at": 1, such as "c/2")")));
+  asked.near->field = "shop.at";
+  EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/3"));
+}
+
+} // namespace
+} // namespace troupe::search::engine_defaults_tests

@@ -123,6 +123,7 @@ void watch_stream::create(const pb::WatchCreateRequest& asked) {
     if (filter == pb::WatchCreateRequest::NOPUT) next.kinds.puts = false;
     if (filter == pb::WatchCreateRequest::NODELETE) next.kinds.deletes = false;
   }
+  next.is_before_all = asked.start_revision() < 0;
   next.from_empty_store = asked.start_revision() == 1;
   next.notify = asked.progress_notify();
   next.fragment = asked.fragment();
@@ -168,7 +169,10 @@ void watch_stream::begin(watch&& next, const query_result& history) {
   send(response);
   auto& one = watches_.emplace(next.id, std::move(next)).first->second;
   context().watchers.Increment();
-  if (one.from_empty_store && history.compacted_by_client && front().level() >= levels::sealed_compactions)
+  if (one.is_before_all)
+    end_compacted(one.id, history.compacted_by_client, {});
+  else if (one.from_empty_store && history.compacted_by_client &&
+           front().level() >= levels::sealed_compactions)
     end_compacted(one.id, std::min(history.changes_kept_after + 1, now), {});
   else
     follow_if_possible(one, history);

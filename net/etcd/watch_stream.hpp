@@ -36,11 +36,12 @@ private:
     event_kinds kinds;
     bool notify = false;
     bool fragment = false;
-    bool from_empty_store = false;         ///< it begins at etcd's first revision
-    watch_id feed = 0;                     ///< the front end's
-    revision_t created;                    ///< the newest revision at that time
-    revision_t complete;                   ///< the client has all events up to this revision
-    bool stalled = false;                  ///< waits until the client has read more
+    bool is_before_all = false;    ///< its first revision is negative, which etcd takes for a compacted one
+    bool from_empty_store = false; ///< it begins at etcd's first revision
+    watch_id feed = 0;             ///< the front end's
+    revision_t created;            ///< the newest revision at that time
+    revision_t complete;           ///< the client has all events up to this revision
+    bool stalled = false;          ///< waits until the client has read more
     std::optional<watch_update> held = {}; ///< events after the revision of a progress response to come
     request_id reading = 0;                ///< open for it in place of a feed
     std::optional<frontend::clock::time_point> filtered_since = {};

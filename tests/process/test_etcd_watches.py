@@ -219,6 +219,13 @@ def test_a_cancelled_watch_ends_its_json_stream(cluster, client):
         assert stream.messages[1]["result"]["canceled"]
 
 
+def test_a_watch_from_a_negative_revision_is_cancelled_as_compacted(cluster):
+    request = {"create_request": {"key": "YQ==", "start_revision": -1}}
+    with JsonStream(cluster.follower().http_port, "/v3/watch", [request]) as stream:
+        stream.wait_ended()
+        assert stream.messages[1]["result"]["canceled"] and int(stream.messages[1]["result"]["compact_revision"]) > 0
+
+
 def test_renewals_on_one_stream_are_answered_in_their_order(client):
     leases = [client.LeaseGrant(TTL=100 + number).ID for number in range(5)]
     with client.stream("LeaseKeepAlive") as stream:

@@ -24,6 +24,17 @@ std::size_t pass_bytes(const char* bytes, std::size_t one, std::size_t count, vo
   return (*static_cast<Function*>(function))({bytes, one * count}) ? one * count : 0;
 }
 
+struct attempts {
+  bool may_repeat = true;
+  int count = 0;
+};
+
+/// libcurl calls it whenever it has a connection and is about to send the request.
+int begin_attempt(void* state, char*, char*, int, int) {
+  auto& made = *static_cast<attempts*>(state);
+  return ++made.count > 1 && !made.may_repeat ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
+}
+
 /// A file that cannot be read matters only if the system's authorities are not enough.
 CURLcode add_authorities(CURL*, void* context, void* file) {
   if (SSL_CTX_load_verify_file(static_cast<SSL_CTX*>(context), static_cast<const char*>(file)) != 1)
@@ -85,10 +96,15 @@ curl_answer curl_handle::exchange(const curl_request& request) {
   set(CURLOPT_HEADERDATA, &take_header);
   set(CURLOPT_WRITEFUNCTION, &pass_bytes<decltype(take_body)>);
   set(CURLOPT_WRITEDATA, &take_body);
+  attempts made{request.may_repeat};
+  set(CURLOPT_PREREQFUNCTION, &begin_attempt);
+  set(CURLOPT_PREREQDATA, &made);
   message_.front() = '\0';
   if (!std::exchange(ready_, true) || curl_multi_add_handle(multi_.get(), easy_.get()) != CURLM_OK)
     return {CURLE_FAILED_INIT, "libcurl does not accept the request"};
   transfer(request, answer);
+  answer.was_sent = made.count > 0;
+  if (made.count > 1 && !request.may_repeat) answer.failure = "the connection broke before the answer";
   curl_multi_remove_handle(multi_.get(), easy_.get()); // keeps the connection if the answer is complete
   return answer;
 }

@@ -25,13 +25,17 @@ struct curl_request {
   /// Is asked at least every 50 ms. A reason ends the exchange, with CURLE_ABORTED_BY_CALLBACK.
   std::function<std::string()> why_cancelled = {};
   std::string method = "POST";
+  /// If a kept connection breaks before the answer begins, libcurl sends the request again over a new one,
+  /// although the server may have acted on it. False ends the exchange instead.
+  bool may_repeat = true;
 };
 
 struct curl_answer {
   CURLcode code = CURLE_OK; ///< CURLE_FAILED_INIT: libcurl has refused the request
   std::string failure = {}; ///< unless the code is CURLE_OK; it may quote the server
   std::string body = {};
-  bool cut = false; ///< the body is longer than allowed, and this is its beginning; that is no failure
+  bool cut = false;      ///< the body is longer than allowed, and this is its beginning; that is no failure
+  bool was_sent = false; ///< the server may have got the request
 };
 
 class curl_handle {

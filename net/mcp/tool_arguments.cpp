@@ -32,18 +32,30 @@ std::string violation_of(std::string_view value, std::string_view schema) {
   return "a whole number from " + std::string{least} + (most.empty() ? " on" : " to " + std::string{most});
 }
 
+/// Some clients send every argument as a string, and others send a query of digits as a number. That is
+/// unambiguous where the schema has only one type.
+std::string in_type_of(std::string_view schema, std::string_view value) {
+  const auto type = json_string_member(schema, "type");
+  if (type == "string" && is_json_number(value)) return '"' + std::string{value} + '"';
+  if (!type || type == "string" || !value.starts_with('"')) return std::string{value};
+  const auto inner = unescaped(value);
+  return check_json(inner, json_depth_any) ? compact_json(inner) : std::string{value};
+}
+
 } // namespace
 
-result<tool_arguments> tool_arguments::read(std::string_view given, std::string_view schema) {
+result<tool_arguments> tool_arguments::read(std::string_view written, std::string_view schema) {
+  const auto given = in_type_of(schema, written);
   const auto properties = json_member(schema, "properties");
   const auto required = json_member(schema, "required");
   tool_arguments out;
   std::string wrong;
   if (!given.empty() && given != "null" && !given.starts_with('{')) wrong = "arguments must be an object";
   std::size_t count = 0;
-  each_json_part(given, [&](const std::string& name, std::string_view value) {
+  each_json_part(given, [&](const std::string& name, std::string_view sent) {
     if (!wrong.empty()) return;
     const auto property = json_member(properties, name);
+    const auto value = in_type_of(property, sent);
     if (property.empty()) {
       wrong = "there is no argument \"" + std::string{cut_utf8(name, 100)} + "\"; the arguments are";
       each_json_part(properties, [&](const std::string& known, auto) {

@@ -15,7 +15,7 @@ namespace troupe::net {
 class tool_arguments {
 public:
   /// Checks type, enum, minimum, maximum and required, and fills in defaults. Both texts are checked JSON.
-  static result<tool_arguments> read(std::string_view given, std::string_view schema);
+  static result<tool_arguments> read(std::string_view written, std::string_view schema);
 
   /// Empty: it is not given.
   std::string_view json(std::string_view name) const;

@@ -4,14 +4,12 @@
 // is their answer, cut to a size that suits a model.
 
 #include "net/http/message.hpp"
-#include "net/mcp/tool_arguments.hpp"
+#include "net/mcp/search_tool.hpp"
 
 namespace troupe::net {
 
 class tool_call {
 public:
-  static constexpr std::size_t page_bytes_max = 24'000; ///< of the rows of one page, unless it has only one
-  static constexpr std::size_t row_value_bytes_max = 1'000;
   static constexpr std::size_t part_bytes_max = 16'000; ///< of a value that `get` returns
 
   /// `name` is in mcp_tool_list.
@@ -24,10 +22,8 @@ public:
   std::optional<result<std::string>> take(const http_response& answer);
 
 private:
-  http_request search_request() const;
   result<http_request> key_request() const;
   error failure_of(const http_response& answer) const;
-  result<std::string> search_output(std::string_view answer) const;
   result<std::string> get_output(std::string_view answer) const;
   std::optional<std::string> list_output(std::string_view answer);
   std::string collections_output(std::string_view answer) const;
@@ -36,11 +32,8 @@ private:
   tool_arguments arguments_;
   std::uint64_t limit_ = arguments_.number("limit").value_or(0);
   std::uint64_t offset_ = arguments_.number("offset").value_or(0);
-  /// No mode is given, and the search has not been refused as a hybrid one.
-  bool tries_hybrid_ = false;
-  std::string denial_;   ///< of a request that was forbidden; the next one asks for the permissions
-  std::string fallback_; ///< why the hybrid search was refused
-  std::string mode_ = "text";
+  std::string denial_; ///< of a request that was forbidden; the next one asks for the permissions
+  std::optional<search_tool> search_;
 };
 
 } // namespace troupe::net

@@ -15,9 +15,10 @@ inline constexpr std::string_view mcp_tool_list = R"json([
  "description": "Find values by words, by meaning or by filter, best first. Use get for a value that is cut.",
  "annotations": {"readOnlyHint": true, "openWorldHint": false},
  "inputSchema": {"type": "object", "additionalProperties": false, "properties": {
-   "query": {"type": "string", "description": "Words or a question. Omit it to only filter."},
+   "query": {"type": "string", "description":
+     "Words or a question, which any field may match. To count or sort by a field, omit it and filter."},
    "filter": {"type": "string", "description":
-     "On fields that collections lists: price<20 brand=\"Acme Ltd\" (size=S OR size=M) -tag=old at>now-7d"},
+     "On fields from collections: price<20 brand=\"A B\" (size=S OR size=M) -tag=old title:word at>now-7d"},
    "collection": {"type": "string"},
    "prefix": {"type": "string", "description": "Only keys with this prefix."},
    "mode": {"type": "string", "enum": ["text", "semantic", "hybrid"], "description":
@@ -29,7 +30,11 @@ inline constexpr std::string_view mcp_tool_list = R"json([
    "limit": {"type": "integer", "minimum": 1, "maximum": 100, "default": 10},
    "offset": {"type": "integer", "minimum": 0, "description": "next_offset of the page before."}}},
  "outputSchema": {"type": "object", "required": ["hits", "total", "mode"], "properties": {
-   "hits": {"type": "array", "items": {"type": "object"}}, "total": {"type": "integer"},
+   "hits": {"type": "array", "items": {"type": "object"}},
+   "total": {"type": "integer", "description":
+     "The values with all the words, unless a warning says otherwise."},
+   "similar": {"type": "array", "items": {"type": "object"}, "description":
+     "Values that lack a word of the query. Neither total nor facets count them."},
    "mode": {"type": "string"}, "next_offset": {"type": "integer"}}}},
 
 {"name": "get", "title": "Read a key",

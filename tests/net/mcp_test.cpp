@@ -1,6 +1,7 @@
 // MCP as a translation. tests/process/test_mcp.py has the official client and a real node.
 
 #include "net/mcp/exchange.hpp"
+#include "net/mcp/tool_page.hpp"
 #include "tests/net/http_api_fixture.hpp"
 
 #include <boost/json/serialize.hpp>
@@ -144,16 +145,49 @@ TEST(mcp, wrong_arguments_are_named) {
   for (const auto& [tool, arguments, said] : std::initializer_list<std::array<std::string, 3>>{
            {"get", "{}", "key is required"},
            {"get", "[]", "must be an object"},
-           {"get", R"({"key":1})", "key must be a string"},
+           {"get", R"({"key":true})", "key must be a string"},
            {"get", R"({"key":"a","key":"b"})", "key is given twice"},
            {"get", R"({"name":"a"})", "the arguments are key, offset"},
-           {"search", R"({"filter":{"a":1}})",
-            "must be a string. On fields that collections lists: price<20"},
+           {"search", R"({"filter":{"a":1}})", "must be a string. On fields from collections: price<20"},
            {"search", R"({"limit":101})", "limit must be a whole number from 1 to 100"},
+           {"search", R"({"limit":"2 or 3"})", "limit must be a whole number"},
+           {"search", R"({"facets":"{}"})", "facets must be an array"},
            {"search", R"({"mode":"fuzzy"})", R"(one of ["text","semantic","hybrid"])"},
            {"delete", R"({"key":"a","if_revision":-1})", "from 1 on"},
            {"put", R"({"key":"a","value":{"base64":"?"}})", "not valid base64"}})
     EXPECT_THAT(play(call(tool, arguments)).tool_error(), HasSubstr(said));
+}
+
+TEST(mcp, an_argument_may_come_as_json_in_a_string_where_no_string_is_allowed) {
+  const auto body_for = [](const std::string& tool, const std::string& arguments) {
+    return play(call(tool, arguments), {answer(R"({"hits":[],"total":20})")}).asked.at(0).body;
+  };
+  const auto plain = body_for("search", R"({"query":"1984","limit":2,"facets":["a"]})");
+  EXPECT_EQ(body_for("search", R"({"query":1984,"limit":"2","facets":" [\"a\"]","offset":"null"})"), plain);
+  EXPECT_EQ(body_for("search", R"("{\"query\":\"1984\",\"limit\":2,\"facets\":[\"a\"]}")"), plain);
+  EXPECT_EQ(body_for("patch", R"({"key":"k","patch":"{\"a\":1}"})"), R"({"a":1})");
+  EXPECT_EQ(play(call("put", R"({"key":"k","value":"[1]"})"), {answer("{}")}).asked.at(0).content_type,
+            "text/plain; charset=utf-8");
+}
+
+TEST(mcp, similar_values_are_listed_apart_from_those_that_match) {
+  const auto found = play(call("search", R"({"query":"a","facets":["f"]})"),
+                          {answer(R"({"total":2,"facets":{"f":[]},"hits":)" + rows(2, 1) + "}"),
+                           answer(R"({"total":90,"hits":)" + rows(10, 1) + "}")});
+  EXPECT_EQ(found.output("/total"), 2);
+  EXPECT_EQ(found.output("/hits").as_array().size(), 2U);
+  EXPECT_EQ(found.output("/similar").as_array().size(), 5U);
+  EXPECT_EQ(found.output("/similar/0/key"), "2");
+  EXPECT_TRUE(found.output("").as_object().contains("facets"));
+  EXPECT_FALSE(found.output("").as_object().contains("next_offset"));
+}
+
+TEST(mcp, a_failure_to_find_similar_values_keeps_the_matches) {
+  const auto found =
+      play(call("search", R"({"query":"a"})"),
+           {answer(R"({"total":1,"hits":)" + rows(1, 1) + "}"), answer(R"({"detail":"busy"})", 503)});
+  EXPECT_EQ(found.output("/total"), 1);
+  EXPECT_EQ(found.output("/warnings/0"), "similar values were not searched: busy");
 }
 
 TEST(mcp, arguments_stay_data) {
@@ -167,7 +201,7 @@ TEST(mcp, arguments_stay_data) {
 
 TEST(mcp, only_a_search_without_a_mode_falls_back_to_words) {
   const auto refused = answer(R"({"detail":"no model"})", 400);
-  const auto found = play(call("search", R"({"query":"a"})"), {refused, answer(R"({"hits":[],"total":0})")});
+  const auto found = play(call("search", R"({"query":"a"})"), {refused, answer(R"({"hits":[],"total":20})")});
   EXPECT_THAT(found.asked.at(0).body, HasSubstr(R"("mode":"hybrid")"));
   EXPECT_EQ(found.output("/mode"), "text");
   EXPECT_EQ(found.output("/warnings/0"), "only words were searched: no model");
@@ -210,7 +244,7 @@ TEST(mcp, a_search_for_all_values_needs_no_model) {
     EXPECT_EQ(found.output("/mode"), "text") << arguments;
     EXPECT_FALSE(json::parse(found.asked.at(0).body).as_object().contains("vectors")) << arguments;
   }
-  EXPECT_EQ(play(call("search", R"({"query":"a*"})"), {none}).output("/mode"), "hybrid");
+  EXPECT_EQ(play(call("search", R"({"query":"a*"})"), {none, none}).output("/mode"), "hybrid");
 }
 
 TEST(mcp, an_outage_is_waited_for_once) {
@@ -227,9 +261,9 @@ TEST(mcp, a_denial_says_what_is_permitted) {
 TEST(mcp, pages_are_bounded_and_go_on_where_they_end) {
   const auto hits = answer(R"({"total":500,"hits":)" + rows(100, 5'000) + "}");
   const auto found = play(call("search", R"({"limit":100,"offset":7})"), {hits});
-  EXPECT_LT(json::serialize(found.output("")).size(), tool_call::page_bytes_max + 500);
+  EXPECT_LT(json::serialize(found.output("")).size(), tool_page::bytes_max + 500);
   EXPECT_EQ(found.output("/next_offset"), 7 + found.output("/hits").as_array().size());
-  EXPECT_EQ(found.output("/hits/0/next_offset"), tool_call::row_value_bytes_max);
+  EXPECT_EQ(found.output("/hits/0/next_offset"), tool_page::row_value_bytes_max);
   EXPECT_EQ(play(call("search", R"({"select":["a"]})"), {hits}).output("/hits/0/next_offset"), 0);
 
   const auto page = [](int count) { return answer(R"({"cursor":"c","items":)" + rows(count, 900) + "}"); };

@@ -77,6 +77,37 @@ def test_a_search_by_meaning_among_vectors_of_clients_gets_a_remedy_that_a_tool_
     assert "come from clients; use the mode text" in answer["result"]["content"][0]["text"]
 
 
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory):
+    names = ["Steel kettle", "Glass kettle", "Teapot", "Dome tent", "Down sleeping bag", "Summer sleeping bag",
+             "Skipping rope with a bag", "Desk lamp", "Garden hose", "Wool socks", "Chess set", "Bicycle pump"]
+    items = [{"key": name, "value": {"name": name, "price": 100 - number, "shelf": number // 3}}
+             for number, name in enumerate(names)]
+    with Cluster(tmp_path_factory.mktemp("shop"), size=1, settings=SETTINGS) as made:
+        node = with_model(made.start()).nodes[0]
+        ask(node, None, "POST /v1/bulk", {"items": items}, 200)
+        yield lambda **arguments: ask(node, None, "POST /mcp", {
+            **LIST, "method": "tools/call", "params": {"name": "search", "arguments": arguments},
+        }, 200)["result"]["structuredContent"]
+
+
+@pytest.mark.parametrize("mode", [None, "text", "hybrid"])
+def test_totals_and_facets_are_those_of_the_values_with_all_the_words(shop, mode):
+    found = shop(query="kettle", facets=["shelf"], mode=mode)
+    assert (found["total"], len(found["hits"])) == (2, 2)
+    assert [(one["value"], one["count"]) for one in found["facets"]["shelf"]] == [(0, 2)]
+    assert shop(query="sleeping bag", mode=mode)["total"] == 2
+    assert shop(query="sleeping bag", sort="price", mode=mode)["hits"][0]["key"] == "Summer sleeping bag"
+
+
+def test_values_that_lack_a_word_are_found_and_said_to_be_so(shop):
+    assert shop(query="steel kettle")["similar"][0]["key"] == "Glass kettle"
+    found = shop(query="something to water the flowers with")
+    assert found["hits"][0]["key"] == "Garden hose" and found["total"] < 12
+    assert "no value has all the words" in found["warnings"][0]
+    assert "some of them" in shop(query="cheap kettle", sort="price")["warnings"][0]
+
+
 def test_the_settings(make_cluster):
     default, off = (make_cluster(size=1, settings=one).start().nodes[0] for one in ({}, {"mcp": {"enabled": False}}))
     tools = ask(default, None, "POST /mcp", LIST, 200)["result"]["tools"]

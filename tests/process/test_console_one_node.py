@@ -58,7 +58,7 @@ def test_files_and_many_keys(play, make_cluster, scenario):
 
 @pytest.mark.parametrize("scenario", ("hitsShowEachFieldOnce", "dropKeepsAnEdit", "importOffers", "tablesOfAnArchive",
                                       "syncDeletesWhatItShowed", "newerAndNearer", "groups", "cutTotals",
-                                      "patchAndDeleteByFilter"))
+                                      "patchAndDeleteByFilter", "aTableWorksWithTheDefaults"))
 def test_catalogue(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
     own.wait_feature_level(21)

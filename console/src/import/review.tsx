@@ -14,8 +14,10 @@ import { type Parameter, Unreadable, upload } from "../node/upload";
 import { Button, Check, Field, submitting } from "../ui/controls";
 import { Failed, Notice, toast } from "../ui/feedback";
 import { changesOf, Offers, Questions, SyncPreview } from "./advice";
-import { chosenValue, nameFor, withChoice, withSync } from "./choices";
+import { chosenType, chosenValue, nameFor, withChoice, withSync } from "./choices";
+import { createCollection, FieldChoice, hasCollection, NO_CHANGES } from "./field_choice";
 import { KeyChoice, Preview, TableChoice } from "./preview";
+import { proposalFor } from "./proposal";
 
 const CHOOSING_PAUSE_MS = 300;
 const PROGRESS_POLL_MS = 400;
@@ -83,7 +85,8 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
     async (signal) => {
       const dry = await upload(file, parameters, false, signal);
       const existing = await countOf(fromWire(dry.prefix), signal);
-      return { ...dry, existing, points: existing ? await formerPoints(dry, signal) : [] };
+      const isNew = target === "collection" && existing === 0 && !(await hasCollection(name, signal));
+      return { ...dry, existing, isNew, points: existing ? await formerPoints(dry, signal) : [] };
     },
     [JSON.stringify(parameters)],
     CHOOSING_PAUSE_MS,
@@ -103,6 +106,10 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
       setChoices((before) => withChoice(before, [name, value]));
     }
   }, [found]);
+  const [fieldChanges, setFieldChanges] = useState(NO_CHANGES);
+  const proposal = found?.isNew
+    ? proposalFor(found, (column) => chosenType(choices, column) || (found.columns?.[column] ?? ""))
+    : undefined;
   const task = useTask();
   const isShown = useRef(true);
   useEffect(() => () => void (isShown.current = false), []);
@@ -115,6 +122,7 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
   const ready = found && found.items > 0 && !failure && !loading && !task.busy;
   const start = () =>
     task.run(async () => {
+      if (proposal) await createCollection(name, proposal, fieldChanges);
       // A sync must not delete more than its preview said.
       const done = await upload(file, withChoice(parameters, ["max_deletes", String(sync?.deleted ?? "")]), true);
       toast(`${reportOf(done)} ${done.warnings.find((one) => !found?.warnings.includes(one)) ?? ""}`);
@@ -161,6 +169,7 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
           <Failed failure={failure} retry={checked.reload} />
         )}
         {found && found.items > 0 && <Preview found={found} choices={parameters} choose={choose} />}
+        {proposal && !failure && <FieldChoice proposal={proposal} changes={fieldChanges} onChange={setFieldChanges} />}
         <details>
           <summary>More options</summary>
           <div class="sides">

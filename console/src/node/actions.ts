@@ -199,6 +199,7 @@ export interface Search {
   mode?: "text" | "semantic" | "hybrid";
   like?: WireKey;
   as_you_type?: boolean;
+  fill?: number;
   relevant?: boolean;
   relevant_after_filter?: boolean;
   min_similarity?: "auto";

@@ -19,6 +19,10 @@ export const isCoordinate = (field: string): boolean => /(?:^|[\W_])(?:lat|lng|l
 export const isIdentifier = (field: string): boolean =>
   /(?:^|[\W_])(?:id|ID|Id|index|rank|no)$|[a-z](?:Id|ID)$|^column_\d+$/.test(field);
 
+/** Whether a text is that of a link or a picture. */
+export const isAddress = (text: string): boolean =>
+  /^(?:(?:[a-z][a-z\d+]*:)?\/\/|www\.|data:\w+\/)\S*$|^\S+\.(?:jpe?g|png|gif|webp|avif|svg)(?:\?\S*)?$/i.test(text);
+
 function best(
   fields: Fields,
   counts: Record<string, number>,

@@ -12,7 +12,7 @@ import { Badge } from "../ui/feedback";
 import { Grid, GRID_COLUMNS_MAX, shortened } from "../ui/grid";
 import { parametersOf } from "./address";
 import { fieldsInUse, groupName, type Results, withGroup } from "./query";
-import { type Part, summaryOf } from "./summary";
+import { type Part, readingOrder, summaryOf } from "./summary";
 
 function marked({ text, marks }: Snippet): ComponentChildren[] {
   const bytes = fromText(text); // marks count bytes
@@ -91,7 +91,10 @@ export function HitTable({ results }: { results: Results }) {
   const hits = useMemo(() => results.hits.flatMap(withGroup), [results]);
   const grouped = Boolean(results.search.distinct);
   const rows = useMemo(() => hits.map(({ value }) => cellsOf(value)), [hits]);
-  const columns = columnsOf(rows).slice(0, GRID_COLUMNS_MAX);
+  const columns = useMemo(
+    () => readingOrder(columnsOf(rows), hits, fieldsInUse(results)).slice(0, GRID_COLUMNS_MAX),
+    [rows],
+  );
   const cell = (hit: Hit, column: string, json: string | undefined) => {
     const snippet = json?.startsWith('"') && hit.highlights?.find(({ field }) => (field || "value") === column);
     return snippet ? marked(snippet) : shortened(cellText(json));

@@ -129,6 +129,7 @@ export function SearchPage(route: Route) {
   const [query, setQuery] = useState(() => queryIn(route));
   const [narrowing, setNarrowing] = useState(false);
   const box = useRef<HTMLInputElement>(null);
+  const hits = useRef<HTMLElement>(null);
   const last = useRef<Results | undefined>(undefined);
   const listed = useLoad((signal) => ask<{ collections: Collection[] }>(actions.collections(), { signal }), []);
   const collections = listed.data?.collections ?? [];
@@ -170,6 +171,11 @@ export function SearchPage(route: Route) {
           onInput={(event) => change({ q: event.currentTarget.value, like: "", distant: false })}
         />
       </div>
+      {Boolean(results?.hits.length) && (
+        <button type="button" class="button skip" onClick={() => hits.current?.querySelector<HTMLElement>("a.key")?.focus()}>
+          Skip to the hits
+        </button>
+      )}
       <div class={narrowing ? "row options open" : "row options"}>
         {query.like && <SimilarTo query={query} change={change} />}
         {!query.like && (!wordsOnly || query.mode === "semantic") && (
@@ -210,7 +216,7 @@ export function SearchPage(route: Route) {
         <section class={narrowing ? "facets open" : "facets"} aria-label="Filters">
           <Filters query={query} results={results} geo={query.collection ? geo : []} change={change} />
         </section>
-        <section class="card" aria-label="Results" aria-busy={loaded.loading}>
+        <section ref={hits} class="card" aria-label="Results" aria-busy={loaded.loading}>
           <Failed failure={loaded.failure} retry={loaded.failure?.passing ? loaded.reload : undefined} />
           <Slow waiting={loaded.loading} />
           {!results && loaded.loading && <Skeleton />}

@@ -7,7 +7,8 @@ import { type Bytes, fromWire, toWire } from "../lib/bytes";
 import { cellsOf, cellText } from "../lib/cells";
 import { partsOf } from "../lib/lists";
 import { kindOf } from "../lib/value";
-import { candidatesOf, chosenAmong, FACETS_MAX, type FieldKind, type Fields, tellingOf } from "./facet_choice";
+import type { FieldKind, Fields } from "./facet_choice";
+import { candidatesOf, chosenAmong, FACETS_MAX, isAddress, tellingOf } from "./facet_choice";
 import { type Place, placeOf } from "./place";
 
 export type Mode = "hybrid" | "text" | "semantic";
@@ -95,7 +96,7 @@ function kindOfField(value: unknown): FieldKind | null {
   if (typeof value === "number") return "number";
   if (typeof value !== "string") return "choice";
   if (/^\d{4}-\d\d-\d\d/.test(value)) return "time";
-  return value.length <= CHOICE_LENGTH_MAX ? "choice" : null;
+  return value.length <= CHOICE_LENGTH_MAX && !isAddress(value) ? "choice" : null;
 }
 
 /** By field: its values in these hits. */
@@ -187,6 +188,18 @@ export function searchOf(query: Query, byMeaning: boolean): actions.Search {
   };
 }
 
+/**
+ * A sort would put a cheap rope before the sleeping bags, so it takes only the values with all the words, if there are
+ * any. The filter has no part in that decision, or ticking a facet could bring in other values.
+ */
+async function narrowedForSorting(query: Query, find: (search: actions.Search) => Promise<Found>) {
+  const strict = { ...searchOf(query, false), fill: 0 };
+  if (!strict.sort || strict.q === "*" || query.distant || query.mode === "semantic") return undefined;
+  const { q, as_you_type, fill, collection, prefix } = strict;
+  const probe = await find({ q, as_you_type, fill, collection, prefix, limit: 1, values: false, highlights: false });
+  return probe.total > 0 ? strict : undefined;
+}
+
 /** Undefined: a search by words would fail too. */
 function whyWordsOnly(error: unknown): string | undefined {
   if (!(error instanceof Failure)) return undefined;
@@ -240,7 +253,7 @@ export async function runQuery(
   const find = (search: actions.Search) => ask<Found>(actions.search(search), { signal });
   const sameData = last?.query.collection === query.collection && last.query.prefix === query.prefix;
   let wordsOnly = sameData && !query.like ? last.wordsOnly : undefined;
-  let search = searchOf(query, !wordsOnly);
+  let search: actions.Search = (await narrowedForSorting(query, find)) ?? searchOf(query, !wordsOnly);
   let first = await find(search).catch((error: unknown) => {
     wordsOnly = whyWordsOnly(error);
     if (search.mode === "text" || search.like || !wordsOnly) throw error;

@@ -5,7 +5,7 @@ import { cellsOf, cellText } from "../lib/cells";
 import { tokens } from "../lib/json";
 import { kindOf, preview, valueIn } from "../lib/value";
 import type { Hit, Snippet } from "../node/documents";
-import { isCoordinate, isIdentifier } from "./facet_choice";
+import { isAddress, isCoordinate, isIdentifier } from "./facet_choice";
 
 export interface Part extends Snippet {
   label: string;
@@ -63,9 +63,10 @@ function partsOf({ value, highlights = [] }: Pick<Hit, "value" | "highlights">):
 
 /** Words in lower case tell a sentence from a list of names. Scripts without case count by their letters. */
 const proseWords = ({ text }: Part) => text.match(/ \p{Ll}|\p{Lo}{4}/gu)?.length ?? 0;
+const isRecord = ({ media_type, value }: Hit) => kindOf(media_type) === "json" && /^\s*\{\s*"/.test(value);
 const isMatch = ({ marks }: Part) => marks.length > 0;
 const isTechnical = ({ field, text }: Part) =>
-  isIdentifier(field) || isCoordinate(field) || field.startsWith("geometry.") || /^(?:https?:|[[{])/.test(text);
+  isIdentifier(field) || isCoordinate(field) || field.startsWith("geometry.") || /^[[{]/.test(text) || isAddress(text);
 
 function titleAmong(parts: Part[]): Part | undefined {
   const named = TITLES.flatMap((name) => parts.filter(({ label }) => name.test(label)));
@@ -104,7 +105,7 @@ interface Emphasis {
 }
 
 export function summaryOf(hit: Hit, { needed, telling, known }: Emphasis): Summary {
-  const parts = kindOf(hit.media_type) === "json" && /^\s*\{\s*"/.test(hit.value) ? partsOf(hit) : [];
+  const parts = isRecord(hit) ? partsOf(hit) : [];
   if (parts.length === 0)
     return { text: hit.highlights?.[0] ?? { field: "", text: preview(valueIn(hit)), marks: [] }, facts: [], rest: [] };
   const title = titleAmong(parts);
@@ -126,4 +127,20 @@ export function summaryOf(hit: Hit, { needed, telling, known }: Emphasis): Summa
     facts: others.filter((one) => chosen.has(one)),
     rest: others.filter((one) => !chosen.has(one)),
   };
+}
+
+/** The order of a table's columns: the title, the fields that are `needed`, and last those such as ids and addresses. */
+export function readingOrder(columns: string[], hits: Hit[], needed: string[]): string[] {
+  const records = hits.filter(isRecord).map(({ value }) => partsOf({ value }));
+  const titles = records.map((parts) => titleAmong(parts)?.field);
+  const technical = new Set(records.flatMap((parts) => parts.filter(isTechnical).map(({ field }) => field)));
+  const rank = (column: string) =>
+    2 * titles.filter((one) => one === column).length > titles.length
+      ? 0
+      : needed.includes(column)
+        ? 1
+        : technical.has(column)
+          ? 3
+          : 2;
+  return [...columns].sort((a, b) => rank(a) - rank(b));
 }

@@ -173,3 +173,35 @@ export async function patchAndDeleteByFilter(visit) {
   await sees(page, "Nothing was found");
   await isDeleted();
 }
+
+function books() {
+  const titles = ["Sleeping bag", "Warm sleeping bag", "Rope in a bag", ...Array.from({ length: 27 }, (_, n) => `Tale ${n}`)];
+  const rows = titles.map((title, n) =>
+    [n + 1, 439023400 + n, `https://pictures.example/${n % 3}.png`, 90 - n, ["Ann", "Bo"][n % 2], title].join(),
+  );
+  return ["book_id,isbn,image_url,votes,author,title", ...rows].join("\n");
+}
+
+export async function aTableWorksWithTheDefaults(visit) {
+  const page = await visit.open("n1", "import");
+  await chooseFile(page, "books.csv", books());
+  await sees(page, "Search by words in book_id, isbn, author, title.");
+  await page.getByText("Choose other fields").click();
+  await page.getByRole("group", { name: "By meaning" }).getByRole("checkbox", { name: "author" }).uncheck();
+  await isAccessible(page);
+  await button(page, "Import").click();
+  await sees(page, "30 results");
+  const { fields, embed } = (await visit.request("GET", "/v1/collections/books")).json();
+  assert.deepEqual([fields, embed], [["book_id", "isbn", "author", "title"], ["title"]]);
+  await hasTexts(page.locator(".facet legend"), ["author", "votes", "isbn"]);
+
+  await page.getByRole("searchbox").fill("sleeping bag");
+  await field(page, "Sort").selectOption("votes:asc");
+  await hasTexts(page.locator(".hit .title"), ["Warm sleeping bag", "Sleeping bag"]);
+  await page.getByRole("searchbox").focus();
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Enter");
+  await hasTexts(page.locator(".hit a:focus"), ["books/2"]);
+  await radio(page, "Table").check();
+  await hasTexts(page.getByRole("columnheader"), ["Key", "title", "votes", "isbn", "author", "book_id", "image_url"]);
+}

@@ -1,0 +1,41 @@
+// Which columns of a table to search and to embed. Addresses and counts make hits worse, and embedding slower.
+
+import { cellsOf, cellText } from "../lib/cells";
+import type { Imported } from "../node/documents";
+import { isAddress, isCoordinate, isIdentifier } from "../search/facet_choice";
+
+export interface Proposal {
+  /** The columns that can be searched. */
+  columns: string[];
+  /** Those of them that have text. */
+  texts: string[];
+  searched: string[];
+  embedded: string[];
+}
+
+/** Of the settings of a collection. */
+const FIELDS_MAX = 64;
+/** People type these numbers to find a record. */
+const CODE = /(?:^|[\W_])(?:isbn|issn|ean|gtin|upc|sku|code|zip|postcode|phone|model|number|nr|year)\d*(?:$|[\W_])/i;
+
+const isCode = (column: string) => CODE.test(column.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")) || isIdentifier(column);
+
+/** `typeOf` returns the type that a column gets. Undefined: the file is no table, so later records may have other fields. */
+export function proposalFor({ columns, first = [] }: Imported, typeOf: (column: string) => string): Proposal | undefined {
+  const names = Object.keys(columns ?? {}).filter((one) => !["point", "boolean"].includes(typeOf(one)));
+  // In the list of searched fields, ^ begins a weight.
+  if (names.length === 0 || names.length > FIELDS_MAX || names.some((one) => one === "" || one.includes("^")))
+    return undefined;
+  const rows = first.flatMap((one) => ("key" in one ? cellsOf(one.value) : []));
+  const samplesOf = (column: string) => rows.map((row) => cellText(row.get(column))).filter(Boolean);
+  const mostly = (column: string, holds: (text: string) => boolean) =>
+    2 * samplesOf(column).filter(holds).length > samplesOf(column).length;
+  const texts = names.filter((one) => ["text", "list"].includes(typeOf(one)));
+  const searched = names.filter((one) =>
+    texts.includes(one) ? !mostly(one, isAddress) : isCode(one) && !isCoordinate(one),
+  );
+  const embedded = searched.filter(
+    (one) => texts.includes(one) && !isCode(one) && !mostly(one, (text) => !/\p{L}{2}|\p{Lo}/u.test(text)),
+  );
+  return searched.length > 0 ? { columns: names, texts, searched, embedded } : undefined;
+}

@@ -136,6 +136,14 @@ def test_a_thread_of_deltas_is_not_pruned(saver: TroupeSaver) -> None:
     with pytest.raises(InvalidRequest, match="DeltaChannel"):
         saver.prune(["t"])
     assert len(list(saver.list(thread("t")))) == 3
+    # The checkpoint of update_state() has no such counters.
+    saver.put(latest.config, {**latest.checkpoint, "id": "x"}, {}, {})
+    with pytest.raises(InvalidRequest, match="DeltaChannel"):
+        saver.prune(["t"])
+    snapshot = {"id": "y", "channel_values": {"messages": []}}
+    saver.put({"configurable": {"thread_id": "t", "checkpoint_id": "x"}}, snapshot, {}, {})
+    saver.prune(["t"])
+    assert len(list(saver.list(thread("t")))) == 1
 
 
 def noise(seed: int, size: int) -> bytes:

@@ -148,7 +148,7 @@ def test_a_listing_has_large_items_and_no_keys_of_other_programs(
     db.bulk_set({f"{name}/a/{key}": value for key, value in others.items()})
     store.delete(A, "large")
     assert keys(store.search(A, limit=1, offset=1)) == ["first"]
-    assert sorted(keys(store.search(A, query="x"))) == ["first", "last"]
+    assert sorted(store.search(A, query="x", limit=1, offset=at)[0].key for at in (0, 1)) == ["first", "last"]
     with pytest.raises(InvalidRequest, match="another program"):
         store.get(A, "text")
     store.put(A, "text", {})
@@ -179,7 +179,7 @@ def test_any_message_is_a_query(db: DatabaseClient, name: str, index: Any) -> No
     pasted = " ".join(f"wört{n}" for n in range(20_000))
     for message in (f"{pasted} peanuts?", f"Peanuts? {pasted}", "peanuts".join([" so " * 9000] * 2), "peanuts \ud83d"):
         assert keys(store.search(A, query=message)) == ["nuts"]
-    for message in ("?", " ", "語" * 9000):
+    for message in ("?", " ", "\0", "語" * 9000):
         assert len(store.search(A, query=message)) <= 1
 
 

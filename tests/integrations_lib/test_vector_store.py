@@ -125,11 +125,27 @@ def test_a_filter_deletes_also_what_is_too_large_for_the_index(store: TroupeVect
         assert store.delete(filter=filter)
     store.add_texts(["x" * 2**21] * 2, [{"source": "c"}, {"source": "d"}], ids=[4, 5])
     assert ids(store.get_by_ids(range(6))) == ["3", "4", "5"]
-    for everything in ({}, "", {"$and": [{}]}):
+    for everything in ({}, "", {"$and": [{}]}, {"source": {"$nin": []}}):
         with pytest.raises(InvalidRequest, match="all documents"):
             store.delete(filter=everything)
     store.delete(filter={"source": "c"})
     assert ids(store.get_by_ids(range(6))) == ["5"]
+
+
+@pytest.mark.parametrize("kept, deleted, filter", [
+    ({**{f"f{n}": n for n in range(1100)}, "u": "keep"}, {"u": "old"}, {"u": {"$ne": "keep"}}),
+    ({"u": 2**70 + 1}, {"u": 2**70}, {"u": 2**70}),
+    ({"u": [1, "1"]}, {"u": "1"}, {"u": {"$nin": [1]}}),
+    ({"u": "1"}, {"u": [1, "1"]}, {"u": {"$in": [*range(100)]}}),
+], ids=["wide", "large", "mixed", "many"])
+def test_a_deletion_tests_each_value(store: TroupeVectorStore, kept: Any, deleted: Any, filter: Any) -> None:
+    store.add_texts(["x", "y"], [kept, deleted], ids=["kept", "deleted"])
+    with pytest.raises(InvalidRequest, match="no document has the field 'v'"):
+        store.delete(filter={"v": {"$ne": 1}})
+    if len(kept) == 1:
+        assert ids(store.similarity_search("x", filter=filter)) == ["deleted"]
+    store.delete(filter=filter)
+    assert ids(store.get_by_ids(["kept", "deleted"])) == ["kept"]
 
 
 def test_ids_may_be_numbers_and_uuids(store: TroupeVectorStore) -> None:

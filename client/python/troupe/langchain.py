@@ -16,6 +16,7 @@ from .client import DatabaseClient
 from .errors import InvalidRequest
 from .langchain_filters import filter_of
 from .langchain_index import Index
+from .protocol import Item
 from .search import Hit
 from .transactions import Compare, Delete, Txn
 from .values import encode
@@ -99,7 +100,7 @@ class TroupeVectorStore(VectorStore):
         return named
 
     def get_by_ids(self, ids: Sequence[Id], /) -> list[Document]:
-        return [self._document(key, item.value) for key, item in read_all(self._db, self._keys(ids)).items()]
+        return [self._document(key, item.value) for key, item in self._read(ids).items()]
 
     def delete(self, ids: Sequence[Id] | None = None, *, filter: Mapping[str, Any] | str | None = None) -> bool:
         """Deletes the documents that have one of the ``ids`` and pass the ``filter``. At least one must be given."""
@@ -121,16 +122,17 @@ class TroupeVectorStore(VectorStore):
         filter = filter_of(conditions, "metadata")
         if filter.is_everything and ids is None:
             raise InvalidRequest(f"the filter {conditions!r} has no condition, and would delete all documents")
-        found: Iterable[Any]
-        if ids is None:
-            found = self._index.passing(self._index.prefix, filter)
-        else:
-            found = (item for item in read_all(self._db, self._keys(ids)).values() if filter.passes(item.value))
-        # A document that has been replaced meanwhile may no longer pass.
-        deletes = [
-            Txn([Compare(one.key, "mod_revision", "==", one.mod_revision)], [Delete(one.key)])
-            for one in found if _is_document(one.value)
-        ]
+        # The index lacks large documents and some fields of wide ones, so a deletion reads them all.
+        found = self._db.scan(self._index.prefix, items=True) if ids is None else self._read(ids).values()
+        deletes, unseen = [], set(filter.fields)
+        for one in (one for one in found if _is_document(one.value)):
+            unseen -= filter.fields_in(one.value) if unseen else set()
+            if filter.passes(one.value):
+                # A document that is replaced meanwhile may no longer pass.
+                deletes.append(Txn([Compare(one.key, "mod_revision", "==", one.mod_revision)], [Delete(one.key)]))
+        if unseen and deletes and ids is None:
+            name = min(unseen).removeprefix("metadata.")
+            raise InvalidRequest(f"no document has the field {name!r} of the filter, so nothing was deleted")
         for first in range(0, len(deletes), OPERATIONS_MAX):
             self._db.txn(success=deletes[first:first + OPERATIONS_MAX])
 
@@ -202,6 +204,9 @@ class TroupeVectorStore(VectorStore):
         words = query if vector is None or mode == "hybrid" else None
         hits = self._index.search(words, mode, k, vector=vector, filter=wanted, **options)
         return [hit for hit in hits if score_threshold is None or hit.score >= score_threshold]
+
+    def _read(self, ids: Iterable[Id]) -> dict[str, Item]:
+        return read_all(self._db, self._keys(ids))
 
     def _keys(self, ids: Iterable[Id]) -> list[str]:
         return [self._index.prefix + _id_text(one) for one in _listed("ids", ids)]

@@ -12,7 +12,7 @@ import operator
 import re
 import sys
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from typing import Any
 
@@ -25,6 +25,7 @@ _ORDERS = {
 }
 _NEGATIONS = {"$ne": "$eq", "$nin": "$in"}
 _COMPARED_BYTES_MAX = 256  #: of a string in the index
+_ALTERNATIVES_MAX = 16  #: numbers of one $in that are compared one by one
 _NARROWING_ELEMENTS_MAX = 4  #: of a list that is compared as a whole
 _TIME = re.compile(r"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)?)?", re.IGNORECASE)
 
@@ -35,6 +36,10 @@ class Filter:
     passes: Callable[[Any], bool]
     is_exact: bool = True  #: ``query`` finds no others
     is_everything: bool = False  #: it has no condition, or an alternative without one
+    fields: frozenset[str] = frozenset()  #: those that it compares
+
+    def fields_in(self, value: Any) -> set[str]:
+        return {one for one in self.fields if next(_members(value, one), self) is not self}
 
 
 def filter_of(conditions: Mapping[str, Any], field: str) -> Filter:
@@ -58,6 +63,7 @@ def _joined(parts: Sequence[Filter], between: str, holds: Callable[[Iterable[boo
         lambda value: holds(one.passes(value) for one in parts),
         is_exact=all(one.is_exact for one in parts),
         is_everything=holds(one.is_everything for one in parts),
+        fields=frozenset().union(*(one.fields for one in parts)),
     )
 
 
@@ -68,11 +74,13 @@ def _negated(part: Filter) -> Filter:
 def _condition(field: str, name: str, given: Any) -> Filter:
     if not name.startswith("$"):
         inner = f"{field}.{name}"
-        return filter_of(given, inner) if isinstance(given, Mapping) and given else _condition(inner, "$eq", given)
+        found = filter_of(given, inner) if isinstance(given, Mapping) and given else _condition(inner, "$eq", given)
+        return found if found.fields else replace(found, fields=frozenset([inner]))
     if "." not in field and name in ("$eq", "$in", *_NEGATIONS, *_ORDERS):
         raise InvalidRequest(f'{name} needs a field, as in {{"year": {{"{name}": ...}}}}')
     if name in _NEGATIONS:
-        return _negated(_condition(field, _NEGATIONS[name], given))
+        negated = _negated(_condition(field, _NEGATIONS[name], given))
+        return replace(negated, is_everything=name == "$nin" and not given)
     if name in _ORDERS:
         return _ordered(field, name, given)
     if name == "$eq":
@@ -121,16 +129,19 @@ def _one_of(field: str, given: Collection[Any]) -> Filter:
     literals = {_literal(one) for _, one in scalars}
     query = f"{quoted(field)} IN [{', '.join(literals)}]"
     # Unlike a=1, a IN [1] also finds the string "1".
-    if strings := {quoted(one) for one in literals if not one.startswith('"')} - literals:
-        query = f"({query} -({quoted(field)} IN [{', '.join(strings)}]))"
+    unquoted = {one for one in literals if not one.startswith('"')}
+    if 0 < len(unquoted) <= _ALTERNATIVES_MAX:
+        strings = f"{quoted(field)} IN [{', '.join(literals - unquoted)}]"
+        query = " OR ".join([strings, *(f"{quoted(field)}={one}" for one in unquoted)])
+    is_exact = len(unquoted) <= _ALTERNATIVES_MAX
 
     def passes(value: Any) -> bool:
         return any(_is_comparable(one) and _identity(one) in scalars for one in _members(value, field))
 
     others = [_equal(field, one) for one in given if not _is_comparable(one)]
-    found = _any_of([Filter(query, passes), *others])
+    found = _any_of([Filter(query, passes, is_exact), *others])
     # A long list of alternatives would be beyond the limits of a query.
-    return found if found.is_exact else Filter("*", found.passes, is_exact=False)
+    return found if all(one.is_exact for one in others) else Filter("*", found.passes, is_exact=False)
 
 
 def _stored(given: Any) -> Any:
@@ -140,7 +151,9 @@ def _stored(given: Any) -> Any:
 
 def _is_comparable(stored: Any) -> bool:
     """Whether the index can compare a field with it."""
-    return len(stored.encode()) <= _COMPARED_BYTES_MAX if isinstance(stored, str) else isinstance(stored, (int, float))
+    if isinstance(stored, str):
+        return len(stored.encode()) <= _COMPARED_BYTES_MAX
+    return isinstance(stored, float) or (isinstance(stored, int) and -(2**63) <= stored < 2**64)
 
 
 def _literal(stored: Any) -> str:

@@ -78,7 +78,7 @@ class Index:
         """Returns all values with this prefix that pass, however many they are, and also those that are not indexed."""
         if self.finds_all(prefix) and (total := self._counted(prefix, filter.query).total) <= RESULTS_MAX:
             hits = self._pages(None, "text", RESULTS_MAX, 0, prefix=prefix, filter=filter.query) if total else []
-            return [hit for hit in hits if filter.is_exact or filter.passes(hit.value)]
+            return [hit for hit in hits if filter.passes(hit.value)]
         return (item for item in self._db.scan(prefix, items=True) if filter.passes(item.value))
 
     def finds_all(self, prefix: str, filter: str | None = None) -> bool:
@@ -114,6 +114,8 @@ def check_page(limit: int, offset: int) -> None:
 
 def _shortened(query: str, mode: str) -> str:
     """Returns what a node takes of a text of any length, such as a message with a pasted document."""
+    if not any(one.isprintable() for one in query):  # A model would refuse it.
+        return " "
     encoded = query.encode(errors="replace")
     if len(encoded) > _QUERY_BYTES_MAX and mode != "semantic":  # A model reads only the beginning.
         encoded = b" ".join(dict.fromkeys(encoded.split()))

@@ -183,13 +183,21 @@ class TroupeSaver(BaseCheckpointSaver[int]):
         listed = self._db.scan(self._threads.key(thread, ""), keys_only=True)
         keys = {key: parts for key in listed if (parts := self._threads.parts(key)[1:])[0] in ("checkpoints", "writes")}
         latest = {parts[1]: parts[2] for parts in keys.values() if parts[0] == "checkpoints"}
-        for namespace, name in latest.items():
-            saved = self.get_tuple(_config(thread, namespace, name))
-            if saved and saved.metadata.get("counters_since_delta_snapshot"):
-                raise InvalidRequest(f"the thread {thread!r} has a DeltaChannel, which needs its earlier checkpoints")
+        if any(self._needs_ancestors(thread, namespace, name) for namespace, name in latest.items()):
+            raise InvalidRequest(f"the thread {thread!r} has a DeltaChannel, which needs its earlier checkpoints")
         if old := [key for key, parts in keys.items() if parts[2] < latest.get(parts[1], "")]:
             self._db.bulk_delete(old, batch=1000)
         self._threads.delete_unused_chunks(thread)
+
+    def _needs_ancestors(self, thread: str, namespace: str, name: str) -> bool:
+        """Whether a checkpoint lacks the value of a DeltaChannel. Only some checkpoints name those channels."""
+        present = None
+        for _, record in self._threads.lineage(thread, namespace, name):
+            checkpoint, metadata = self.serde.loads_typed((record.kind, record.data))
+            present = set(checkpoint.get("channel_values", ())) if present is None else present
+            if set(metadata.get("counters_since_delta_snapshot") or ()) - present:
+                return True
+        return False
 
     def _write(self, config: RunnableConfig, step_of: Callable[[bool, Record | None], Step], is_large: bool) -> None:
         (thread, namespace), name = _place(config), get_checkpoint_id(config)

@@ -171,22 +171,29 @@ class TroupeStore(BaseStore):
     def _search(self, op: SearchOp, vector: Any) -> list[SearchItem]:
         prefix, filter = self._key(op.namespace_prefix, ""), filter_of(op.filter or {}, "value")
         ranks = bool(op.query) and self._takes_queries
-        found: Sequence[Any]
-        if ranks:
-            hits = self._index.search(
-                op.query if vector is None else None, "text" if self.index_config is None else "semantic",
-                op.limit, op.offset, vector=vector, prefix=prefix, filter=filter if op.filter else None,
-            )
-            found = [hit for hit in hits if _is_item(hit.value)]
-        else:
-            found = self._newest(prefix, filter, op.limit, op.offset)
+        check_page(op.limit, op.offset)
+        found: Sequence[Any] = (
+            self._best(op, vector, prefix, filter) if ranks else self._newest(prefix, filter, op.limit, op.offset)
+        )
         if op.refresh_ttl:
             self._refresh(found)
         return [SearchItem(**self._members(one), score=one.score if ranks else None) for one in found]
 
+    def _best(self, op: SearchOp, vector: Any, prefix: str, filter: Filter) -> Sequence[Hit]:
+        """Searches again for more hits while some are the values of other programs."""
+        depth = end = op.offset + op.limit
+        while True:
+            hits = self._index.search(
+                op.query if vector is None else None, "text" if self.index_config is None else "semantic", depth,
+                vector=vector, prefix=prefix, filter=filter if op.filter else None,
+            )
+            items = [hit for hit in hits if _is_item(hit.value)]
+            if len(items) >= end or len(hits) < depth or depth >= RESULTS_MAX:
+                return items[op.offset:end]
+            depth = min(2 * depth, RESULTS_MAX)
+
     def _newest(self, prefix: str, filter: Filter, limit: int, offset: int) -> Sequence[Hit | protocol.Item]:
         """Lets the node sort if it has indexed all keys as items, and otherwise reads all that pass the filter."""
-        check_page(limit, offset)
         is_reached = filter.is_exact and offset + limit <= RESULTS_MAX
         if is_reached and self._index.finds_all(prefix, "has:value created_at>0 updated_at>0"):
             return self._index.search(None, "text", limit, offset, prefix=prefix, filter=filter, sort="updated_at:desc")

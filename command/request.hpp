@@ -229,6 +229,7 @@ struct cluster_status {
   std::optional<backup_status> backup = {}; ///< none: there is no continuous backup
   std::int64_t compared_unix_ms = 0;        ///< the last comparison of the replicas; 0: none is known
   std::string address_problem = {}; ///< why other machines cannot reach the asked node; empty: they may
+  std::uint64_t sealed_bytes = 0;   ///< the part of memory_bytes that nobody can read. Never encoded
 
   friend bool operator==(const cluster_status&, const cluster_status&) = default;
 };

@@ -21,7 +21,7 @@ constexpr auto etcd_aliases = std::to_array<metric_alias>({
     {"etcd_server_proposals_applied_total", "troupe_raft_applied_index"},
     {"etcd_server_quota_backend_bytes", "troupe_memory_quota_bytes"},
     {"etcd_mvcc_db_total_size_in_bytes", "troupe_memory_logical_bytes"},
-    {"etcd_mvcc_db_total_size_in_use_in_bytes", "troupe_memory_logical_bytes"},
+    {"etcd_mvcc_db_total_size_in_use_in_bytes", "troupe_memory_in_use_bytes"},
     {"etcd_debugging_mvcc_watcher_total", "troupe_etcd_watches"},
     {"etcd_debugging_mvcc_keys_total", "troupe_keys"},
     {"etcd_disk_wal_fsync_duration_seconds", "troupe_log_sync_duration_seconds"},

@@ -97,6 +97,8 @@ struct node_metrics::metrics {
         keys(gauge(r, "troupe_keys", "Keys at the newest revision")),
         memory_bytes(
             gauge(r, "troupe_memory_logical_bytes", "Bytes of keys, values and vectors, all versions")),
+        bytes_in_use(gauge(r, "troupe_memory_in_use_bytes",
+                           "Logical bytes, without the values that etcd's Compact has made unreadable")),
         memory_quota(gauge(r, "troupe_memory_quota_bytes", "Logical bytes at which writes are refused")),
         memory_alarm(gauge(r, "troupe_memory_alarm",
                            "1 when the memory alarm is raised and the cluster refuses writes that add data")),
@@ -168,6 +170,7 @@ struct node_metrics::metrics {
   prometheus::Gauge& waiting;
   prometheus::Gauge& keys;
   prometheus::Gauge& memory_bytes;
+  prometheus::Gauge& bytes_in_use;
   prometheus::Gauge& memory_quota;
   prometheus::Gauge& memory_alarm;
   prometheus::Gauge& history_bytes;
@@ -239,6 +242,7 @@ void node_metrics::show(const raft_report& report) {
   set(g.waiting, s.waiting.size());
   set(g.keys, s.keys);
   set(g.memory_bytes, s.memory_bytes);
+  set(g.bytes_in_use, s.memory_bytes - s.sealed_bytes);
   set(g.memory_quota, s.memory_quota);
   set(g.memory_alarm, s.memory_alarm);
   set(g.disk_full, s.disk_full);

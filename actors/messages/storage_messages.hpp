@@ -50,6 +50,7 @@ struct storage_facts {
   /// As the members of storage::state_machine with these names.
   std::uint64_t history_bytes = 0;
   std::uint64_t history_bytes_ever = 0;
+  std::uint64_t sealed_bytes = 0;
   std::uint64_t sessions = 0;
   std::uint64_t idempotency_keys = 0;
   std::uint64_t proposers = 0;

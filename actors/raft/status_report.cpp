@@ -75,6 +75,7 @@ cluster_status make_status(const raft_context& ctx, const disk_space& disk, cons
   out.log_bytes = ctx.log.bytes;
   out.disk_full = ctx.log.disk_full;
   out.memory_bytes = ctx.facts.logical_bytes;
+  out.sealed_bytes = std::min(ctx.facts.sealed_bytes, out.memory_bytes);
   out.memory_quota = ctx.memory.quota();
   out.memory_alarm = ctx.facts.memory_alarm;
   out.version = ctx.options.build.version;

@@ -21,6 +21,7 @@ storage_facts facts_of(const storage::state_machine& m) {
   facts.level_held = m.level_held();
   facts.history_bytes = m.history_bytes();
   facts.history_bytes_ever = m.history_bytes_ever();
+  facts.sealed_bytes = m.sealed_bytes();
   facts.sessions = m.sessions();
   facts.idempotency_keys = m.idempotency_keys();
   facts.proposers = m.proposers();

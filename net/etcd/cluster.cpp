@@ -24,6 +24,7 @@ void with_status(handler& h, Then then) {
     h.submit(std::move(as_node), [&h, then](answer_body& again) {
       auto& status = h.expect<cluster_status>(again);
       status.memory_bytes = coarse_size(status.memory_bytes);
+      status.sealed_bytes = 0;
       then(status);
     });
   });
@@ -66,7 +67,7 @@ void show_status(handler& h, const pb::EmptyRequest&) {
     pb::StatusResponse response;
     response.set_version(std::string{server_version});
     response.set_dbsize(static_cast<std::int64_t>(status.memory_bytes));
-    response.set_dbsizeinuse(response.dbsize());
+    response.set_dbsizeinuse(static_cast<std::int64_t>(status.memory_bytes - status.sealed_bytes));
     response.set_raftindex(status.commit.value);
     response.set_raftterm(status.term.value);
     response.set_raftappliedindex(status.applied.value);

@@ -11,7 +11,6 @@ namespace troupe::storage {
 
 namespace {
 
-constexpr std::size_t version_charge = 64;
 /// Limit of version::number(). Only a manipulated snapshot comes near it.
 constexpr std::uint64_t number_max = (std::uint64_t{1} << 56) - 1;
 

@@ -113,12 +113,11 @@ public:
   void compact(revision_t at);
   /// After compact(at - 1): the changes of `at` stay for watchers, but the values that they replaced are
   /// neither read nor saved any more. Only a watch hub that is behind still gets them.
-  void seal(revision_t at) {
-    sealed_ = at;
-    hide_sealed();
-  }
-  revision_t oldest_readable() const { return std::max(compacted_, sealed_); }
-  bool hides_values_replaced_at(revision_t at) const { return at == hidden_; }
+  void seal(revision_t at);
+  /// The part of bytes() that those replaced values take until the next compaction.
+  std::uint64_t sealed_bytes() const { return compacted_ < sealed_.at ? sealed_.bytes : 0; }
+  revision_t oldest_readable() const { return std::max(compacted_, sealed_.at); }
+  bool hides_values_replaced_at(revision_t at) const { return at == sealed_.hidden; }
   /// Frees about `work` versions; returns whether more can be freed now.
   bool free_some(std::size_t work);
   /// Of the deletions whose tombstones have been freed.
@@ -171,9 +170,15 @@ public:
 
 private:
   struct index;
+  /// What the last seal() has done.
+  struct sealed_revision {
+    revision_t at;
+    revision_t hidden;       ///< the last `at` that the watchers have passed
+    std::uint64_t bytes = 0; ///< of the values that were replaced at that revision
+  };
 
   void hide_sealed() {
-    if (!watch_floor_ || *watch_floor_ >= sealed_) hidden_ = sealed_;
+    if (!watch_floor_ || *watch_floor_ >= sealed_.at) sealed_.hidden = sealed_.at;
   }
   version* add(version*& newest, end_mark end);
   version* widen(version*& newest);
@@ -198,8 +203,7 @@ private:
   revision_t last_read_view_;
   revision_t revision_;
   revision_t compacted_;
-  revision_t sealed_;
-  revision_t hidden_; ///< sealed_, once the watchers have passed it
+  sealed_revision sealed_;
   revision_t last_deletion_;
   std::uint64_t keys_ = 0;
   std::uint64_t bytes_ = 0;

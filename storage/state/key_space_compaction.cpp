@@ -22,6 +22,17 @@ void key_space::compact(revision_t at) {
   compacted_ = std::max(compacted_, std::min(at, revision_));
 }
 
+void key_space::seal(revision_t at) {
+  sealed_.at = at;
+  hide_sealed();
+  sealed_.bytes = 0;
+  if (last_loaded_) return; // A snapshot lacks those values.
+  const auto revision_of = [](const version* v) { return v->mod_revision; };
+  for (auto v = std::ranges::lower_bound(replacing_, at, {}, revision_of);
+       v != replacing_.end() && revision_of(*v) == at; ++v)
+    if ((*v)->older) sealed_.bytes += version_charge + (*v)->older->value.size();
+}
+
 /// Removes the key from the map if the tombstone is still its newest version. No read needs the versions
 /// before it.
 void key_space::forget(version* tombstone) {

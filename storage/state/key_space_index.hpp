@@ -7,6 +7,9 @@
 
 namespace troupe::storage {
 
+/// What a version counts for in key_space::bytes(), beside its value.
+inline constexpr std::size_t version_charge = 64;
+
 struct key_space::index {
   key_set keys;
   key_counts counts{keys};

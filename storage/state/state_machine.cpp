@@ -47,6 +47,9 @@ std::uint64_t state_machine::logical_bytes() const {
 std::uint64_t state_machine::history_bytes() const {
   return parts_->keys->history_bytes();
 }
+std::uint64_t state_machine::sealed_bytes() const {
+  return parts_->keys->sealed_bytes();
+}
 std::uint64_t state_machine::history_bytes_ever() const {
   return parts_->keys->history_bytes_ever();
 }

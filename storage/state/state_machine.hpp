@@ -77,6 +77,8 @@ public:
   std::uint64_t logical_bytes() const;
   /// The part of logical_bytes() that compaction to revision() would free: overwritten and deleted values.
   std::uint64_t history_bytes() const;
+  /// The part of history_bytes() that etcd's Compact has made unreadable, but that is not freed yet.
+  std::uint64_t sealed_bytes() const;
   /// Bytes that became history since the machine was created or loaded, freed or not. Differs between nodes.
   std::uint64_t history_bytes_ever() const;
   /// Set by the newest set_memory_alarm. It does not affect apply(): committed entries are always applied.

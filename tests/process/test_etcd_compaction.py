@@ -78,6 +78,16 @@ def test_what_the_compacted_revision_replaced_is_gone_and_its_events_stay(make_c
         assert node.request("GET", f"/v1/watch?prefix=k&from_revision={revision - 1}&wait=9s{options}").status == status
 
 
+def test_the_size_in_use_lacks_a_value_after_its_deletion_and_a_compaction(make_cluster):
+    with GrpcClient(make_cluster(size=1, etcd=True).start().nodes[0].etcd_address) as client:
+        for _ in range(2):
+            client.Put(key=b"large", value=bytes(500_000))
+            revision = client.DeleteRange(key=b"large").header.revision
+            assert client.Status().dbSizeInUse > 500_000
+            client.Compact(revision=revision)
+            wait_until(lambda: 0 < client.Status().dbSizeInUse < 10_000, 10, "a small size")
+
+
 def test_a_watch_from_the_empty_store_is_compacted_too(make_cluster):
     with GrpcClient(make_cluster(size=1, etcd=True).start().nodes[0].etcd_address) as client:
         client.Compact(revision=client.Put(key=b"k").header.revision)

@@ -20,7 +20,7 @@ namespace troupe {
 enum class warning_cause : std::uint8_t {
   encoding,   ///< text that is not UTF-8
   media_type, ///< JSON stored as text, or JSON or text stored as bytes
-  size,       ///< over [search] value_bytes
+  size,       ///< over [search] value_bytes, or more passages than are embedded
   fields,     ///< more fields than are indexed
 };
 /// For metrics, in the order of warning_cause.

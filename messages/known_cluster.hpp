@@ -1,9 +1,11 @@
 #pragma once
 
 #include "base/ids.hpp"
+#include "command/collection_table.hpp"
 #include "command/request.hpp"
 
 #include <atomic>
+#include <mutex>
 
 namespace troupe {
 
@@ -29,7 +31,25 @@ public:
   void set_level(feature_level now) { level_.store(now, std::memory_order_relaxed); }
   feature_level level() const { return level_.load(std::memory_order_relaxed); }
 
+  /// Says which values are embedded, and by which model.
+  struct embedded_values {
+    collection_table collections;
+    bool has_model = false; ///< the cluster has one
+  };
+  void set_embedded(const collection_table& collections, bool has_model) {
+    // The only thread that writes may read without the lock.
+    if (collections.version() == embedded_.collections.version() && has_model == embedded_.has_model) return;
+    const std::scoped_lock lock{mutex_};
+    embedded_ = {collections, has_model};
+  }
+  embedded_values embedded() const {
+    const std::scoped_lock lock{mutex_};
+    return embedded_;
+  }
+
 private:
+  mutable std::mutex mutex_; ///< guards embedded_
+  embedded_values embedded_;
   std::atomic<term_t> term_;
   std::atomic<feature_level> level_{feature_level_first};
   std::atomic<leader_state> leader_{leader_state::awaited};

@@ -333,7 +333,7 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                    o.bounds = bounds_of(*p->config);
                    o.range_items_max = static_cast<std::uint32_t>(p->config->limits.range_items);
                    o.range_bytes_max = static_cast<std::uint32_t>(p->config->limits.range_bytes);
-                   o.review = reviewer_of(p->config->search);
+                   o.review = reviewer_of(p->config->search, p->search, p->cluster);
                    o.values_on_disk = p->config->storage.values_on_disk;
                    o.identify = net::credentials_of;
                    o.cluster = p->cluster;

@@ -25,6 +25,8 @@ result<builtin_model> open_model_file(const std::string& path) {
                          return std::unique_ptr<search::embedder>{
                              std::make_unique<search::use_model>(shared)};
                        },
+                       std::bind_front(&search::use_model_data::passages_of, *data),
+                       search::use_pieces_max,
                        name + ", " + std::to_string(search::use_dimension) + " dimensions"};
 }
 
@@ -58,6 +60,10 @@ result<builtin_model> open_model_dir(const config::embedding_settings& e) {
   return builtin_model{{embedding_provider::builtin, opened.name, opened.config.width, vector_metric::cosine,
                         0, e.query_prefix, e.document_prefix},
                        make,
+                       [shared = *data, prefix = e.document_prefix](std::string_view text, std::size_t most) {
+                         return shared->passages_of(text, prefix, most);
+                       },
+                       opened.config.tokens,
                        summary_of(opened),
                        opened.config.warnings(e.query_prefix, e.document_prefix)};
 }

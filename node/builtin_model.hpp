@@ -5,6 +5,7 @@
 #include "command/embedding.hpp"
 #include "config/config.hpp"
 #include "search/model/embedder.hpp"
+#include "search/model/passages.hpp"
 
 #include <functional>
 #include <memory>
@@ -16,7 +17,9 @@ using embedder_factory = std::function<result<std::unique_ptr<search::embedder>>
 struct builtin_model {
   embedding_model model;
   embedder_factory make; ///< an instance for each worker; they share the weights
-  std::string summary;   ///< for a person: name, dimension, and how texts are read
+  search::passage_splitter split;
+  std::size_t passage_tokens = 0;         ///< the most tokens that the model reads at a time
+  std::string summary;                    ///< for a person: name, dimension, and how texts are read
   std::vector<std::string> warnings = {}; ///< of settings in its files that are not used
 };
 

@@ -3,13 +3,12 @@
 #include "net/etcd/json_mount.hpp"
 #include "net/etcd/pages.hpp"
 #include "net/grpc/server.hpp"
-#include "node/search_setup.hpp"
 
 namespace troupe {
 
 namespace {
 
-net::etcd_service_options options_of_etcd(const config::node_config& config) {
+net::etcd_service_options options_of_etcd(const config::node_config& config, write_reviewer review) {
   net::etcd_service_options o{config.id};
   for (const auto& member : config.members)
     if (member.id && member.etcd)
@@ -18,7 +17,7 @@ net::etcd_service_options options_of_etcd(const config::node_config& config) {
   o.https = config.gateway.tls.has_value();
   o.request_bytes_max = config.etcd_port.request_bytes;
   o.txn_operations_max = config.etcd_port.txn_operations;
-  o.review = reviewer_of(config.search);
+  o.review = std::move(review);
   o.certificate_users = config.etcd_port.certificate_users;
   o.values_on_disk = config.storage.values_on_disk;
   return o;
@@ -37,8 +36,9 @@ net::page_source pages_over_http2(net::frontend& front) {
 } // namespace
 
 result<void> serve_etcd(net::event_loop& loop, net::http_gateway& gateway, const config::node_config& config,
-                        std::shared_ptr<const net::tls_credentials> tls) {
-  const auto service = std::make_shared<net::etcd_service>(loop.front(), options_of_etcd(config));
+                        std::shared_ptr<const net::tls_credentials> tls, write_reviewer review) {
+  const auto service =
+      std::make_shared<net::etcd_service>(loop.front(), options_of_etcd(config, std::move(review)));
   gateway.mount(std::make_shared<net::etcd_json_mount>(loop.front(), gateway, service));
   if (!config.etcd) return {};
   net::grpc_server_options o{"etcd", config.etcd->host, config.etcd->port, std::move(tls)};

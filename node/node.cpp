@@ -115,7 +115,6 @@ net::api_options options_of_routes(const config::node_config& config,
   o.import_bytes_max = l.requests_in_flight_bytes / 2;
   o.search_on = true;
   o.why_frozen = [alive] { return alive->problem(); };
-  o.review = reviewer_of(config.search);
   o.default_syntax = config.search.default_syntax;
   return o;
 }
@@ -282,9 +281,13 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
   auto tls = tls_of_ports(*credentials, *registry);
   for (const auto& [alias, model] : config.all_models())
     if (!model.ca_file.empty()) tls.certificates.models.emplace_back(alias, model.ca_file, *registry);
+  auto search = prepare_search(config);
+  if (auto* refused = std::get_if<cannot_start>(&search)) return report(*refused);
+  const auto review = reviewer_of(config.search, std::get<search_setup>(search), cluster);
   auto gateway_options = options_of_gateway(config);
   gateway_options.tls = tls.http;
   auto routes = options_of_routes(config, alive);
+  routes.review = review;
   routes.memory_room = [memory] { return memory->transient_room(); };
   routes.memory_fits = [memory](std::size_t bytes) { return memory->fits(bytes); };
   auto loop = std::make_shared<net::event_loop>(
@@ -294,13 +297,12 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
   (*gateway)->mount(std::make_shared<net::rest_mount>((*gateway)->front(), **gateway, routes));
   const net::mcp_options mcp{config.mcp.enabled, config.mcp.allow_writes, TROUPE_VERSION};
   (*gateway)->mount(std::make_shared<net::mcp_mount>(**gateway, std::move(routes), mcp));
-  if (auto etcd = serve_etcd(*loop, **gateway, config, tls.etcd); !etcd) return cannot_listen(etcd.error());
+  if (auto etcd = serve_etcd(*loop, **gateway, config, tls.etcd, review); !etcd)
+    return cannot_listen(etcd.error());
   if (auto served = serve_monitoring(*loop, config, std::move(gateway_options), alive); !served)
     return cannot_listen(served.error());
   for (auto& port : {config.peer, config.client.value_or(config.peer)})
     if (auto free = net::check_port_free(port.host, port.port); !free) return cannot_listen(free.error());
-  auto search = prepare_search(config);
-  if (auto* refused = std::get_if<cannot_start>(&search)) return report(*refused);
   auto data = open_data(real_file_system(), options_of_data(config, random));
   if (auto* refused = std::get_if<cannot_start>(&data)) return report(*refused);
 

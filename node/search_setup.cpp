@@ -61,6 +61,11 @@ search::index_scope scope_of(const config::search_settings& s) {
   return {s.prefixes, s.value_bytes, s.text_values, s.json_values, s.synonyms_key};
 }
 
+/// A passage is at least about half full, a prefix takes at most half of it, and a token has a byte or more.
+std::size_t bytes_that_always_fit(std::size_t passage_size) {
+  return limits::passages_max * passage_size / 4;
+}
+
 /// libcurl reads the file only when it connects.
 result<void> check_ca_file(const std::string& path) {
   const auto text = config::read_file(path);
@@ -127,6 +132,7 @@ result<embedder_factory> open_provider(const config::embedding_settings& e, mode
     for (const auto& warning : opened->warnings)
       spdlog::warn("embedding: {}", warning);
     model = std::move(opened->model);
+    out.passages = {std::move(opened->split), bytes_that_always_fit(opened->passage_tokens)};
     return std::move(opened->make);
   }
   // The default size is 0 in the model, whether the file names it or not.
@@ -134,6 +140,11 @@ result<embedder_factory> open_provider(const config::embedding_settings& e, mode
   model = {e.provider,     model_name_of(e), e.dimension, e.metric, static_cast<std::uint32_t>(passage_bytes),
            e.query_prefix, e.document_prefix};
   if (e.provider == embedding_provider::client) return embedder_factory{};
+  out.passages = {[bytes = e.passage_bytes](std::string_view text, std::size_t most) {
+                    return search::split_passages(text, {bytes, bytes, most},
+                                                  [](std::string_view part) { return part.size(); });
+                  },
+                  bytes_that_always_fit(e.passage_bytes)};
   return http_factory(e, out);
 }
 
@@ -175,10 +186,28 @@ result<model_setup> prepare_model(const config::embedding_settings& e, const con
 
 } // namespace
 
-write_reviewer reviewer_of(const config::search_settings& s) {
-  if (!s.text) return {};
-  return [scope = scope_of(s)](const transaction& write, const value_source& source) {
-    return search::review_write(scope, write, source);
+write_reviewer reviewer_of(const config::search_settings& s, const search_setup& setup,
+                           std::shared_ptr<const known_cluster> cluster) {
+  search::passages_by_model models;
+  std::size_t fitting_bytes = SIZE_MAX;
+  for (const auto& one : setup.models)
+    if (one.passages) {
+      models.emplace(one.embedder.model.alias, *one.passages);
+      fitting_bytes = std::min(fitting_bytes, one.passages->fitting_bytes);
+    }
+  return [scope = scope_of(s), has_text = s.text, models = std::move(models), fitting_bytes,
+          cluster = std::move(cluster)](const transaction& write, const value_source& source) {
+    std::optional<search::passage_review> passages;
+    const auto review = [&](const put_operation& put) {
+      auto warning = has_text ? search::review_value(scope, put, source) : std::nullopt;
+      if (warning || put.value.size() <= fitting_bytes) return warning;
+      if (!passages) {
+        auto known = cluster->embedded();
+        passages.emplace(scope, models, std::move(known.collections), known.has_model);
+      }
+      return passages->warning_about(put);
+    };
+    return search::review_write(write, std::cref(review));
   };
 }
 

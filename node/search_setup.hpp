@@ -7,7 +7,9 @@
 #include "actors/search/indexer_actor.hpp"
 #include "command/write_warnings.hpp"
 #include "config/config.hpp"
+#include "messages/known_cluster.hpp"
 #include "node/open_data.hpp"
+#include "search/engine/passage_review.hpp"
 
 #include <variant>
 
@@ -22,6 +24,7 @@ struct model_setup {
   /// Worker for values that the leader embeds after commit; its thread has the lowest priority.
   embed_worker_options background;
   std::function<void()> end_pauses = [] {};
+  std::optional<search::model_passages> passages; ///< none: the nodes do not run the model
 };
 
 struct search_setup {
@@ -29,8 +32,9 @@ struct search_setup {
   indexer_options indexer;
 };
 
-/// Warns of values that this node's text index will not take. None if it has no such index.
-write_reviewer reviewer_of(const config::search_settings& s);
+/// Warns of values that this node's text index will not take, or that a model will not read to their end.
+write_reviewer reviewer_of(const config::search_settings& s, const search_setup& setup,
+                           std::shared_ptr<const known_cluster> cluster);
 
 /// Fails when a model that this node has to run cannot be opened.
 std::variant<search_setup, cannot_start> prepare_search(const config::node_config& config);

@@ -116,7 +116,7 @@ std::vector<batch_share> shares_of(const embedder_state& s, const std::vector<ke
   std::vector<batch_share> shares(s.pace.threads());
   for (std::size_t i = 0; i < values.size(); ++i) {
     const auto& v = values[i];
-    auto text = text_to_embed(s.options.scope, s.model.collections(), v.key, v.value.view(), v.type);
+    auto text = search::text_to_embed(s.options.scope, s.model.collections(), v.key, v.value.view(), v.type);
     if (!text) continue;
     auto& least = *std::ranges::min_element(shares, {}, &batch_share::bytes);
     least.bytes += text->size();
@@ -251,19 +251,6 @@ void on_leadership(embedder_pointer self, bool leads) {
 }
 
 } // namespace
-
-std::optional<std::string> text_to_embed(const search::index_scope& scope,
-                                         const collection_table& collections, std::string_view key,
-                                         std::string_view value, media_type type) {
-  if (!scope.covers(key, type, value.size())) return std::nullopt;
-  const auto policy = collections.policy_of(key);
-  if (!policy.text_may_leave()) return std::nullopt;
-  const auto& analysis = policy.analysis();
-  auto text = search::embeddable_text({key, value, type, {}}, analysis.embedded_fields,
-                                      search::html_fields(analysis));
-  if (text.empty()) return std::nullopt;
-  return text;
-}
 
 put_embedding_operation embedding_of(std::string key, revision_t mod_revision, model_id model,
                                      const embedding_attempt& a) {

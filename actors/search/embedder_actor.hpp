@@ -59,11 +59,6 @@ embedder_actor::behavior_type embedder_behavior(embedder_pointer self, embedder_
 /// actor, which answers the sink.
 void embed_and_write(embedder_pointer self, embed_writes& batch, const answer_sink_actor& sink);
 
-/// The text of a value that is embedded, or nothing when it is outside the scope, its collection has no
-/// vectors, or it holds no text.
-std::optional<std::string> text_to_embed(const search::index_scope& scope,
-                                         const collection_table& collections, std::string_view key,
-                                         std::string_view value, media_type type);
 /// The operation that stores the result of an attempt. Precondition: the result is not `unavailable`.
 put_embedding_operation embedding_of(std::string key, revision_t mod_revision, model_id model,
                                      const embedding_attempt& a);

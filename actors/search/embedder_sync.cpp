@@ -6,6 +6,7 @@
 #include "base/excess.hpp"
 #include "command/codec.hpp"
 #include "command/vectors.hpp"
+#include "search/engine/chosen_fields.hpp"
 
 #include <chrono>
 
@@ -114,7 +115,8 @@ std::optional<passage_vectors> reusable_vectors(const embedder_options& options,
                                                 const std::string& key, const std::string& text) {
   const auto former = std::ranges::find(state.former, key, &storage::key_change::key);
   if (former == state.former.end() || !former->embedding || former->embedding->vectors.empty() ||
-      text_to_embed(options.scope, state.collections, key, former->value.view(), former->type) != text)
+      search::text_to_embed(options.scope, state.collections, key, former->value.view(), former->type) !=
+          text)
     return std::nullopt;
   const auto bytes = former->embedding->vectors.view();
   return decode_vectors(bytes, dimension_of(bytes)).value();
@@ -177,7 +179,7 @@ void share_out(embedder_pointer self, const shared_write& w) {
     const auto& model = w->state.collections.model_of(op->key, w->state.embedding.model);
     const auto worker = worker_for(o.write_workers, model);
     if (!worker) return refuse(self, w, refusal_kind::overloaded, "not applied: " + model_is_missing(model));
-    auto text = text_to_embed(o.scope, w->state.collections, op->key, op->value.view(), op->type);
+    auto text = search::text_to_embed(o.scope, w->state.collections, op->key, op->value.view(), op->type);
     count += text ? 1 : 0;
     if (!text) {
       w->made.emplace(op, embedding_attempt{attempt_result::nothing, {}, {}});

@@ -100,15 +100,15 @@ review review_bytes(const index_scope& scope, const put_operation& put, const va
 }
 
 /// Which branch of a nested transaction will run is not known here, so both count.
-void review_puts(const index_scope& scope, const std::vector<operation>& operations,
-                 const value_source& source, write_warnings::branch& out) {
+void review_puts(const std::vector<operation>& operations, const put_reviewer& review_put,
+                 write_warnings::branch& out) {
   for (const auto& op : operations) {
     if (const auto* nested = std::get_if<transaction>(&op)) {
-      review_puts(scope, nested->success, source, out);
-      review_puts(scope, nested->failure, source, out);
+      review_puts(nested->success, review_put, out);
+      review_puts(nested->failure, review_put, out);
     }
     const auto* put = std::get_if<put_operation>(&op);
-    auto warning = put ? review_value(scope, *put, source) : std::nullopt;
+    auto warning = put ? review_put(*put) : std::nullopt;
     if (!warning) continue;
     ++out.counts[static_cast<std::size_t>(warning->cause)];
     if (out.texts.size() < write_warnings_max) out.texts.push_back(std::move(warning->text));
@@ -149,11 +149,10 @@ std::optional<value_warning> review_value(const index_scope& scope, const put_op
   return std::nullopt;
 }
 
-std::shared_ptr<const write_warnings> review_write(const index_scope& scope, const transaction& write,
-                                                   const value_source& source) {
+std::shared_ptr<const write_warnings> review_write(const transaction& write, const put_reviewer& review_put) {
   write_warnings found;
-  review_puts(scope, write.success, source, found.success);
-  if (!write.failure.empty()) review_puts(scope, write.failure, source, found.failure);
+  review_puts(write.success, review_put, found.success);
+  if (!write.failure.empty()) review_puts(write.failure, review_put, found.failure);
   if (found.success.texts.empty() && found.failure.texts.empty()) return nullptr;
   count_untold(found.success);
   count_untold(found.failure);

@@ -21,8 +21,9 @@ struct value_warning {
 std::optional<value_warning> review_value(const index_scope& scope, const put_operation& put,
                                           const value_source& source);
 
+using put_reviewer = std::function<std::optional<value_warning>(const put_operation&)>;
+
 /// Reviews every put. Null if none has a warning.
-std::shared_ptr<const write_warnings> review_write(const index_scope& scope, const transaction& write,
-                                                   const value_source& source);
+std::shared_ptr<const write_warnings> review_write(const transaction& write, const put_reviewer& review_put);
 
 } // namespace troupe::search

@@ -67,4 +67,15 @@ std::vector<text_part> embeddable_parts(const document& d, std::span<const std::
   return out;
 }
 
+std::optional<std::string> text_to_embed(const index_scope& scope, const collection_table& collections,
+                                         std::string_view key, std::string_view value, media_type type) {
+  if (!scope.covers(key, type, value.size())) return std::nullopt;
+  const auto policy = collections.policy_of(key);
+  if (!policy.text_may_leave()) return std::nullopt;
+  const auto& analysis = policy.analysis();
+  auto text = embeddable_text({key, value, type, {}}, analysis.embedded_fields, html_fields(analysis));
+  if (text.empty()) return std::nullopt;
+  return text;
+}
+
 } // namespace troupe::search

@@ -2,8 +2,9 @@
 
 // The texts of the fields that a collection searches or embeds. No fields stand for all texts.
 
-#include "command/collection.hpp"
+#include "command/collection_table.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/index_scope.hpp"
 
 #include <span>
 #include <string>
@@ -29,5 +30,10 @@ std::string embeddable_text(const document& d, std::span<const std::string> fiel
 std::vector<text_part> embeddable_parts(const document& d, std::span<const std::string> fields,
                                         std::span<const std::string> html);
 inline constexpr std::string_view embedded_separator = ". ";
+
+/// Returns the text of a value that is embedded. Returns nothing if the value is outside the scope, its
+/// collection has no vectors, or it holds no text.
+std::optional<std::string> text_to_embed(const index_scope& scope, const collection_table& collections,
+                                         std::string_view key, std::string_view value, media_type type);
 
 } // namespace troupe::search

@@ -136,6 +136,18 @@ bert_model::bert_model(std::shared_ptr<const bert_model_data> data, text_prefixe
     : data_(std::move(data)), prefixes_(std::move(prefixes)),
       network_(data_->config, data_->weights, kernel) {}
 
+std::vector<passage> bert_model_data::passages_of(std::string_view text, std::string_view prefix,
+                                                  std::size_t count_max) const {
+  token_ids counted;
+  const auto pieces = [&](std::string_view some) {
+    counted.clear();
+    tokenizer.encode(some, counted);
+    return counted.size();
+  };
+  return split_passages(text, {config.tokens - 2 - pieces(prefix), bert_passage_bytes_max, count_max},
+                        pieces);
+}
+
 result<std::unique_ptr<bert_model>> bert_model::make(std::shared_ptr<const bert_model_data> data,
                                                      text_prefixes prefixes, const bert_kernel& kernel) {
   std::unique_ptr<bert_model> made{new bert_model{std::move(data), std::move(prefixes), kernel}};
@@ -168,15 +180,12 @@ result<passage_vectors> bert_model::embed(std::string_view text) {
 embedded_batch bert_model::embed_all(std::span<const std::string> texts, const embed_terms& terms) {
   const bool is_query = terms.role == text_role::query;
   const auto& prefix = is_query ? prefixes_.query : prefixes_.document;
-  const passage_limits bounds{.size_max = data_->config.tokens - 2 - pieces(prefix),
-                              .bytes_max = bert_passage_bytes_max,
-                              .count_max = is_query ? 1 : limits::passages_max};
   embedded_batch out;
   out.texts.assign(texts.size(), error{errc::invalid_argument, "the text has no words to embed"});
   passage_batch batch{network_, dimension(), terms, out.texts};
   for (std::size_t i = 0; i < texts.size(); ++i) {
     const auto part = [&](passage p) { return std::string_view{texts[i]}.substr(p.begin, p.end - p.begin); };
-    auto passages = split_passages(texts[i], bounds, [&](std::string_view some) { return pieces(some); });
+    auto passages = data_->passages_of(texts[i], prefix, is_query ? 1 : limits::passages_max);
     std::erase_if(passages, [&](passage p) { return pieces(part(p)) == 0; });
     if (passages.empty()) continue;
     out.texts[i] = passage_vectors{passages, {}};

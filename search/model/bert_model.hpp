@@ -4,6 +4,7 @@
 
 #include "search/model/bert_network.hpp"
 #include "search/model/embedder.hpp"
+#include "search/model/passages.hpp"
 
 #include <memory>
 
@@ -28,6 +29,10 @@ struct bert_model_data {
   /// that is not supported, errc::corrupt and errc::too_large. The detail names the file and the reason.
   static result<std::shared_ptr<const bert_model_data>> open(const std::string& directory);
   static result<std::shared_ptr<const bert_model_data>> read(const model_reader& files);
+
+  /// Splits a text into passages that fit the model after this prefix.
+  std::vector<passage> passages_of(std::string_view text, std::string_view prefix,
+                                   std::size_t count_max) const;
 };
 
 /// Put in front of texts, for models that were trained so.

@@ -30,6 +30,9 @@ using passage_measure = std::function<std::size_t(std::string_view)>;
 std::vector<passage> split_passages(std::string_view text, const passage_limits& limits,
                                     const passage_measure& size_of);
 
+/// Splits the text of a value as a certain model does, into at most so many passages. Any thread may call it.
+using passage_splitter = std::function<std::vector<passage>(std::string_view text, std::size_t count_max)>;
+
 /// The two halves of a passage of `text`, split at the white space that is nearest to its middle, or between
 /// code points if its middle half has none. A half that is only white space is left out. Precondition: the
 /// passage has at least 16 bytes.

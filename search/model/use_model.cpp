@@ -55,6 +55,15 @@ result<std::unique_ptr<use_model>> use_model::make(const std::string& path) {
   return std::make_unique<use_model>(std::move(*data));
 }
 
+std::vector<passage> use_model_data::passages_of(std::string_view text, std::size_t count_max) const {
+  use_tokenizer::scratch scratch;
+  std::string folded;
+  return split_passages(text, {use_pieces_max, use_passage_bytes_max, count_max}, [&](std::string_view part) {
+    fold_white_space(part, folded);
+    return tokenizer.encode(folded, scratch).size();
+  });
+}
+
 use_model::use_model(std::shared_ptr<const use_model_data> data, kernel with)
     : data_(std::move(data)), network_(data_->weights, with) {}
 
@@ -64,9 +73,8 @@ std::vector<std::uint32_t> use_model::pieces_of(std::string_view text) {
 }
 
 result<passage_vectors> use_model::embed(std::string_view text) {
-  const passage_limits limits{.size_max = use_pieces_max, .bytes_max = use_passage_bytes_max};
   passage_vectors made;
-  made.passages = split_passages(text, limits, [&](std::string_view part) { return pieces(part); });
+  made.passages = data_->passages_of(text, limits::passages_max);
   if (made.passages.empty()) return error{errc::invalid_argument, "the text has no words to embed"};
   made.vectors.resize(made.passages.size() * use_dimension);
   for (std::size_t i = 0; i < made.passages.size(); ++i) {

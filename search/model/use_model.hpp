@@ -4,6 +4,7 @@
 
 #include "base/result.hpp"
 #include "search/model/embedder.hpp"
+#include "search/model/passages.hpp"
 #include "search/model/use_network.hpp"
 #include "search/model/use_tokenizer.hpp"
 
@@ -31,6 +32,9 @@ struct use_model_data {
   /// Like open(), from a copy of a model file in memory.
   static result<std::shared_ptr<const use_model_data>> from_bytes(std::string_view bytes);
   static result<std::shared_ptr<const use_model_data>> make(std::shared_ptr<const model_file> file);
+
+  /// Splits a text into passages that fit the model.
+  std::vector<passage> passages_of(std::string_view text, std::size_t count_max) const;
 };
 
 /// Universal Sentence Encoder lite: maps English sentences to unit vectors of 512 dimensions. A text of at

@@ -8,7 +8,7 @@ import subprocess
 import pytest
 from support.cluster import Cluster
 from support.deadline import wait_until
-from support.programs import program
+from support.programs import MODEL, program
 
 import troupe
 
@@ -140,6 +140,22 @@ def test_the_command_line_knows_the_settings_of_the_node(node):
     txn = '{"success":[{"put":%s}]}' % item
     for arguments, stdin in ((["put", "long"], "x" * 65_537), (["bulk"], item), (["txn"], txn)):
         assert "65537 bytes, and [search] value_bytes is 65536" in cli(node, *arguments, stdin=stdin.encode())[1]
+
+
+def test_a_write_and_an_import_warn_of_a_page_that_is_embedded_in_part(make_cluster, tmp_path):
+    settings = {"embedding": {"provider": "builtin", "model_file": str(MODEL)}}
+    node = make_cluster(size=1, settings=settings).start().nodes[0]
+    wait_until(lambda: node.status()["search"]["model"], 30, "the model is the cluster's")
+    page, advice = "The quick brown fox jumps over the lazy dog. " * 2000, "split it into several values"
+    assert advice in put(node, "page", page.encode()).json()["warnings"][0]
+    assert "warnings" not in put(node, "short", page[:15_000].encode()).json()
+    records = tmp_path / "pages.jsonl"
+    records.write_text(json.dumps({"id": 1, "title": "Foxes", "text": page}))
+    assert advice in cli(node, "import", str(records), "--prefix", "pages/")[1]
+    with troupe.DatabaseClient("127.0.0.1", node.http_port) as db:
+        assert advice in " ".join(db.import_file(records, prefix="pages/")["warnings"])
+        db.put_collection("titles", embed=["title"])
+        assert not any(advice in one for one in db.import_file(records, collection="titles").get("warnings", []))
 
 
 @pytest.mark.parametrize(

@@ -26,6 +26,10 @@ std::string_view cause_of(std::string_view value, media_type type, std::string_v
   return warning ? warning_cause_names[static_cast<std::size_t>(warning->cause)] : "";
 }
 
+std::optional<value_warning> with_defaults(const put_operation& put) {
+  return review_value({}, put, {});
+}
+
 extracted indexed(std::string_view value, media_type type) {
   return extract({"k", value, type, {}});
 }
@@ -120,7 +124,7 @@ TEST(value_review, includes_nested_transactions) {
   transaction inner, outer;
   inner.failure.emplace_back(put_operation{"k", blob{R"({"a":1})"sv}, text});
   outer.success.emplace_back(inner);
-  const auto found = review_write({}, outer, {});
+  const auto found = review_write(outer, with_defaults);
   ASSERT_NE(found, nullptr);
   EXPECT_EQ(found->success.texts.size(), 1U);
   EXPECT_TRUE(found->failure.texts.empty());
@@ -129,10 +133,10 @@ TEST(value_review, includes_nested_transactions) {
 TEST(value_review, bounds_the_warnings_of_each_branch) {
   transaction write;
   write.success.emplace_back(put_operation{"fine", blob{"words"sv}, text});
-  EXPECT_EQ(review_write({}, write, {}), nullptr);
+  EXPECT_EQ(review_write(write, with_defaults), nullptr);
   for (int i = 0; i < 25; ++i)
     write.failure.emplace_back(put_operation{"k\n" + std::to_string(i), blob{"caf\xE9"sv}, bytes});
-  const auto found = review_write({}, write, {});
+  const auto found = review_write(write, with_defaults);
   ASSERT_NE(found, nullptr);
   EXPECT_TRUE(found->success.texts.empty());
   ASSERT_EQ(found->failure.texts.size(), write_warnings_max + 1);

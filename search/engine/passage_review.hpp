@@ -1,0 +1,52 @@
+#pragma once
+
+// Warns a writer of values that are too long to be embedded whole.
+
+#include "command/collection_table.hpp"
+#include "search/documents/value_review.hpp"
+#include "search/model/passages.hpp"
+
+#include <map>
+
+namespace troupe::search {
+
+/// Describes how a model that the nodes run splits texts.
+struct model_passages {
+  passage_splitter split;
+  /// A text of at most so many bytes always fits, so it need not be looked at.
+  std::size_t fitting_bytes = 0;
+};
+/// The models by their alias. That of the cluster has the empty one.
+using passages_by_model = std::map<std::string, model_passages, std::less<>>;
+
+/// Reviews the values of one write. The arguments of the constructor must outlive it.
+class passage_review {
+public:
+  /// Splitting takes a few milliseconds for each long value. After so many bytes, the further values of the
+  /// write are judged by the average size of the passages that have been found.
+  static constexpr std::size_t split_bytes_max = 128 << 10;
+
+  passage_review(const index_scope& scope, const passages_by_model& models, collection_table collections,
+                 bool cluster_has_model)
+      : scope_(&scope), models_(&models), collections_(std::move(collections)),
+        cluster_has_model_(cluster_has_model) {}
+
+  std::optional<value_warning> warning_about(const put_operation& put);
+
+private:
+  struct split_texts {
+    std::size_t bytes = 0;
+    std::size_t passages = 0;
+  };
+
+  /// Returns how many bytes from the beginning of the text are embedded.
+  std::size_t embedded_bytes(const std::string& alias, std::string_view text);
+
+  const index_scope* scope_;
+  const passages_by_model* models_;
+  collection_table collections_;
+  bool cluster_has_model_;
+  std::map<std::string, split_texts> split_; ///< by the alias of the model
+};
+
+} // namespace troupe::search

@@ -63,7 +63,8 @@ def node(make_cluster):
 
 def test_a_restart_moves_the_values_in_either_direction(node):
     check(node)
-    wait_until(lambda: node.metrics()['troupe_values_reads_total{result="miss"}'] >= len(VALUES), 30, "misses")
+    misses = 'troupe_values_reads_total{result="miss"}'  # It appears with the first report.
+    wait_until(lambda: node.metrics().get(misses, 0) >= len(VALUES), 30, "misses")
     assert "on disk, cache" in troupe("--endpoints", f"127.0.0.1:{node.peer_port}", "status")
     node.kill()
     use_memory(node)

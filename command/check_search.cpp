@@ -134,6 +134,8 @@ problem check_page_options(const search_request& r) {
   if (auto wrong = check_groups(r)) return wrong;
   if (r.fill > limits::search_results_max)
     return bad("fill", "must be at most " + std::to_string(limits::search_results_max));
+  if (r.optional_stop_words && (r.mode == search_mode::semantic || r.syntax != search_syntax::plain))
+    return bad("optional_stop_words", "it has an effect only on a plain query in mode text or hybrid");
   if (auto wrong = check_length("collection", r.collection, limits::search_query_bytes_max)) return wrong;
   if (auto wrong = check_length("distinct", r.distinct, limits::search_query_bytes_max)) return wrong;
   if (auto wrong = check_count("select", r.select.size(), limits::search_fields_max)) return wrong;

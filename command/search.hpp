@@ -141,6 +141,9 @@ struct search_request {
 
   /// With `matches_from`, this refuses a filter that matches words. It is part of feature level 23.
   bool strict = false;
+  /// A value that lacks only stop words of a plain query counts as having all the words. Only the node's own
+  /// routes set it, and it is never encoded.
+  bool optional_stop_words = false;
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };
@@ -305,8 +308,8 @@ struct search_result {
   std::vector<facet_range> facet_stats = {}; ///< of the facets with numbers, in the order of the request
   std::vector<search_result> further = {};   ///< to search_request::further, if the code is ok
   // The members below are part of feature level 21.
-  bool counts_cut = false; ///< more values are similar enough than total, facets and groups have counted
-  std::int64_t now_ms = 0; ///< with search_request::matches_from: what the filter took for now
+  bool counts_cut = false;    ///< more values are similar enough than total, facets and groups have counted
+  std::int64_t now_ms = 0;    ///< with search_request::matches_from: what the filter took for now
   bool text_fallback = false; ///< it was needed, and a warning says why. Part of feature level 22
 
   friend bool operator==(const search_result&, const search_result&) = default;

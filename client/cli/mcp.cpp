@@ -49,9 +49,9 @@ public:
                 : is_json            ? net::json_string_member(got.body, "detail").value_or(status)
                                      : status + ", and no answer of a node's HTTP port");
     // A proxy answers with a 502 or 504 of its own where its connection to the node has failed.
-    if (is_call && (got.code != CURLE_OK ? got.was_sent : !is_json && code >= 500))
+    if (is_call && (got.code != CURLE_OK ? got.was_sent : !is_json && (code < 300 || code >= 500)))
       why += "; a write may or may not have been applied";
-    if (got.code != CURLE_OK || code >= 500) move_on();
+    if (!is_json || code >= 500) move_on();
     report(o_, "mcp", why);
     return net::mcp_error_text(message->id, net::mcp_error::internal, why);
   }

@@ -1,5 +1,6 @@
 #include "formats/json/mcp_message.hpp"
 
+#include "base/json_cursor.hpp"
 #include "formats/json/json.hpp"
 #include "formats/json/parts.hpp"
 
@@ -16,6 +17,22 @@ bool is_encoded_header(std::string_view value) {
          value.substr(encoded_header_start.size()).ends_with(encoded_header_end);
 }
 
+/// JavaScript writes half a surrogate pair where it has cut an emoji. The id of such a request can be read,
+/// and its client waits for an answer with that id. Empty: there is none.
+std::string_view id_of_refused(std::string_view text) {
+  json_cursor in{text};
+  std::string_view id;
+  in.blanks();
+  if (!in.sees('{')) return {};
+  in.elements([&] {
+    const bool is_id = in.name() == R"("id")";
+    if (const auto value = in.value(); is_id) id = value;
+    return true;
+  });
+  const bool is_valid = id.size() <= mcp_name_bytes_max && (id.starts_with('"') || is_json_number(id));
+  return in.finish() && is_valid && check_json(id, 1) ? id : std::string_view{};
+}
+
 } // namespace
 
 result<mcp_message> read_mcp_message(std::string_view text) {
@@ -24,7 +41,8 @@ result<mcp_message> read_mcp_message(std::string_view text) {
   };
   text = without_byte_order_mark(text);
   if (const auto valid = check_json(text, json_depth_any); !valid)
-    return invalid(valid.error().detail, mcp_error::parse);
+    return error{errc::invalid_argument,
+                 mcp_error_text(id_of_refused(text), mcp_error::parse, valid.error().detail)};
   mcp_message out;
   std::string_view version;
   std::string_view method;

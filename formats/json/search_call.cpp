@@ -235,6 +235,7 @@ constexpr std::array scalars{
            "as --relevant, but judge closeness among the values that pass the filter"},
     scalar{"fill", kind::number, set_count<&r::fill>,
            "add partial matches if fewer than this many values have all words; 0: never"},
+    scalar{"optional_stop_words", kind::boolean, set_flag<&r::optional_stop_words>},
     scalar{"collation", kind::string, set_words<&r::collation>,
            "sort strings in the alphabetical order of this language: en", "LANGUAGE"},
     scalar{"passages", kind::number, set_count<&r::passages>,

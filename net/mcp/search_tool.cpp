@@ -43,41 +43,56 @@ search_tool::search_tool(tool_arguments arguments) : arguments_(std::move(argume
   if (!has_query_) return;
   tries_hybrid_ = !arguments_.text("mode") && !arguments_.text("sort");
   mode_ = arguments_.text("mode").value_or(tries_hybrid_ ? "hybrid" : "text");
-  is_wide_ = mode_ == "semantic";
+  if (mode_ == "semantic") stage_ = stage::similar;
 }
 
 std::string search_tool::body() const {
+  const bool needs_all_words = stage_ == stage::matching || stage_ == stage::unfiltered;
   return json_object([&](json_writer& out) {
-    out.add("q", arguments_.text("query").value_or("")).add("syntax", "plain").add("mode", mode_);
+    out.add("q", has_query_ ? arguments_.text("query").value() : "*")
+        .add("syntax", "plain")
+        .add("mode", mode_);
     const std::uint64_t end = limits::search_results_max;
     out.add("limit", offset_ < end ? std::min(limit_, end - offset_) : limit_).add("offset", offset_);
     if (mode_ != "text") out.add("vectors", "wait");
     if (tries_hybrid_) out.add("text_fallback", true);
-    if (has_query_ && mode_ != "semantic") out.add("fill", is_wide_ ? limit_ : 0);
-    if (mode_ != "text" && !is_wide_) out.add("min_similarity", json_raw{unreachable_similarity});
-    // Beside values that match, only really similar ones are of use. Otherwise the nearest are better than
-    // none.
-    if (mode_ != "text" && is_wide_)
-      matches_.empty() ? out.add("relevant_after_filter", true) : out.add("min_similarity", "auto");
-    for (const std::string name : {"filter", "collection", "prefix", "sort", "select", "facets"})
-      if (const auto value = arguments_.json(name); !value.empty() && (name != "facets" || matches_.empty()))
-        out.add(name, json_raw{value});
+    if (has_query_ && mode_ != "semantic")
+      out.add("fill", needs_all_words ? 0 : limit_).add("optional_stop_words", true);
+    if (mode_ != "text" && stage_ != stage::nearest)
+      out.add("min_similarity", json_raw{needs_all_words ? unreachable_similarity : R"("auto")"});
+    const auto copy = [&](const std::string& name) {
+      if (const auto value = arguments_.json(name); !value.empty()) out.add(name, json_raw{value});
+    };
+    for (const auto* name : {"collection", "prefix", "select"})
+      copy(name);
+    if (stage_ != stage::unfiltered) copy("filter");
+    if (matches_.empty()) copy("sort");
+    if (matches_.empty() && stage_ != stage::nearest) copy("facets");
   });
 }
 
 std::optional<result<std::string>> search_tool::take(std::string_view answer) {
-  if (!matches_.empty()) return output(matches_, similar_hits(answer));
-  if (is_wide_ || !wants_similar(answer)) return output(answer);
-  is_wide_ = true;
-  if (total_in(answer) > 0) matches_ = answer;
+  if (stage_ == stage::similar && !matches_.empty()) return output(matches_, similar_hits(answer));
+  const auto next = stage_after(answer);
+  if (!next) return output(answer);
+  if (stage_ == stage::matching) matches_ = answer;
+  if (next == stage::similar && total_in(answer) == 0) matches_.clear();
+  stage_ = *next;
   return std::nullopt;
 }
 
-bool search_tool::wants_similar(std::string_view answer) const {
+std::optional<search_tool::stage> search_tool::stage_after(std::string_view answer) const {
   const auto total = total_in(answer);
-  if (!has_query_) return false;
-  if (total == 0) return std::ranges::none_of(warnings_in(answer), is_mistake_in_filter);
-  return total < limit_ && offset_ == 0 && !arguments_.text("sort");
+  if (stage_ == stage::unfiltered) return stage::similar;
+  if (!has_query_ || (total == 0 && std::ranges::any_of(warnings_in(answer), is_mistake_in_filter)))
+    return std::nullopt;
+  const bool is_first_page_by_score = offset_ == 0 && !arguments_.text("sort");
+  if (stage_ == stage::matching && total == 0)
+    return arguments_.text("filter") ? stage::unfiltered : stage::similar;
+  if (stage_ == stage::matching && total < limit_ && is_first_page_by_score) return stage::similar;
+  if (stage_ == stage::similar && total == 0 && is_first_page_by_score && mode_ != "text")
+    return stage::nearest;
+  return std::nullopt;
 }
 
 std::optional<result<std::string>> search_tool::take_problem(unsigned status, std::string_view problem) {
@@ -101,7 +116,7 @@ std::optional<result<std::string>> search_tool::take_problem(unsigned status, st
   return error{errc::invalid_argument, text};
 }
 
-/// Returns the first hits of the wide search that are not among the matches.
+/// Returns the first hits of an answer that are not among the matches.
 std::string search_tool::similar_hits(std::string_view answer) const {
   std::set<std::string_view> matching;
   each_json_part(json_member(matches_, "hits"),
@@ -117,7 +132,8 @@ std::string search_tool::similar_hits(std::string_view answer) const {
 }
 
 result<std::string> search_tool::output(std::string_view answer, std::string_view similar) const {
-  const auto total = total_in(answer);
+  auto total = total_in(answer);
+  if (stage_ == stage::nearest) total = std::min(total, limit_);
   const auto mode = json_member(answer, "text_fallback").empty() ? mode_ : "text";
   auto warnings = warnings_in(answer);
   if (!fallback_.empty()) warnings.insert(warnings.begin(), fallback_);
@@ -127,10 +143,13 @@ result<std::string> search_tool::output(std::string_view answer, std::string_vie
       text += "; " + one;
     return error{errc::invalid_argument, text.append(filter_advice)};
   }
-  if (is_wide_ && matches_.empty() && total > 0)
+  if (stage_ == stage::nearest && total > 0)
+    warnings.emplace_back("no value has the words or a similar meaning; the hits are merely the nearest");
+  else if (stage_ == stage::similar && matches_.empty() && total > 0)
     warnings.push_back(std::string{mode == "semantic" ? "" : "no value has all the words; "} +
-                       "hits, total and facets are those of the values that " +
-                       (mode == "text" ? "have some of them" : "come nearest in meaning"));
+                       "hits, total and facets are those of the values that have " +
+                       (mode == "semantic" ? "" : "some of them") + (mode == "hybrid" ? " or " : "") +
+                       (mode == "text" ? "" : "a similar meaning"));
   if (json_member(answer, "facets").size() > tool_page::bytes_max)
     return error{errc::too_large, "the facets are too large; ask for fewer"};
   return json_object([&](json_writer& out) {

@@ -20,7 +20,16 @@ public:
   std::optional<result<std::string>> take_problem(unsigned status, std::string_view problem);
 
 private:
-  bool wants_similar(std::string_view answer) const;
+  /// What the next search looks for.
+  enum class stage : std::uint8_t {
+    matching,   ///< the values with all the words
+    unfiltered, ///< whether there are any of those outside of the filter, since none is within
+    similar,    ///< also those with some of the words, or a similar meaning
+    nearest,    ///< the nearest in meaning, since none is similar; they make one page, without facets
+  };
+
+  /// None: the answer is the last one.
+  std::optional<stage> stage_after(std::string_view answer) const;
   std::string similar_hits(std::string_view answer) const;
   /// `similar`: a JSON array of hits, or empty.
   result<std::string> output(std::string_view answer, std::string_view similar = {}) const;
@@ -32,8 +41,10 @@ private:
   bool has_query_ = false;
   /// No mode is given, and the search has not been refused as a hybrid one.
   bool tries_hybrid_ = false;
-  bool is_wide_ = false; ///< the search finds more than the values with all the words
-  std::string matches_;  ///< the answer with those values, if there are any and the wide search follows
+  stage stage_ = stage::matching;
+  /// The answer with the values that have all the words. It is dropped if even without the filter there is
+  /// none.
+  std::string matches_;
   std::string fallback_; ///< why the hybrid search was refused
 };
 

@@ -18,7 +18,7 @@ inline constexpr std::string_view mcp_tool_list = R"json([
    "query": {"type": "string", "description":
      "Words or a question, which any field may match. To count or sort by a field, omit it and filter."},
    "filter": {"type": "string", "description":
-     "On fields from collections: price<20 brand=\"A B\" (size=S OR size=M) -tag=old title:word at>now-7d"},
+     "price<20 brand=\"Whole Name\" title:word (size=S OR size=M) -tag=old -has:note at>now-7d"},
    "collection": {"type": "string"},
    "prefix": {"type": "string", "description": "Only keys with this prefix."},
    "mode": {"type": "string", "enum": ["text", "semantic", "hybrid"], "description":

@@ -41,49 +41,58 @@ std::vector<field_run> field_runs(std::vector<text_part> parts) {
 /// What a passage with all the words gets, as does a value of average length (fusion.hpp).
 constexpr double share_of_all_words = 0.6;
 
-/// Rare words weigh more. Unlike BM25's weight, this one stays well above 0 among few values.
-double weight_of_terms(const search_plan& p, const std::set<std::string>& terms) {
-  double sum = 0;
-  for (const auto& term : terms)
-    if (const auto with_term = p.index.text->documents_with(term, p.view()); with_term > 0)
-      sum += std::log1p(static_cast<double>(p.view()->documents()) / static_cast<double>(with_term));
-  return sum;
-}
-
-std::set<std::string> terms_of_query(const search_plan& p) {
-  const std::string_view query = p.request.query;
+/// Adds the terms of a text, without those of stop words.
+void add_terms(analyzer& words, std::string_view text, std::set<std::string>& terms) {
   std::vector<token> tokens;
-  p.words().analyze(query, tokens);
-  std::set<std::string> terms;
+  words.analyze(text, tokens);
   for (const auto& one : tokens)
-    if (!p.words().is_stop_word(query.substr(one.begin, one.end - one.begin))) terms.emplace(one.term);
-  return terms;
+    if (!words.is_stop_word(text.substr(one.begin, one.end - one.begin))) terms.emplace(one.term);
 }
 
-/// Returns for each passage how much of the query's words it has, from 0 to 1.
-std::vector<double> shares_of_words(const search_plan& p, doc_id d,
-                                    std::span<const search_passage> passages) {
+/// Returns for each passage the terms in it that the query matches.
+std::vector<std::set<std::string>> matched_terms(const search_plan& p, doc_id d,
+                                                 std::span<const search_passage> passages) {
   const auto& words = p.query.all_words ? *p.query.all_words : *p.query.tree;
   const auto& settings = p.index.settings;
   const auto text = embeddable_text(p.index.document_of(d), settings.embedded, settings.html);
-  std::vector<double> shares;
-  auto most = weight_of_terms(p, terms_of_query(p));
+  std::vector<std::set<std::string>> all;
   for (const auto& one : passages) {
     const auto begin = cut_utf8(text, one.begin).size();
-    extracted content{{{"", text.substr(begin, cut_utf8(text, one.end).size() - begin)}}, {}};
+    const extracted content{{{"", text.substr(begin, cut_utf8(text, one.end).size() - begin)}}, {}};
     const auto bytes = content.texts.front().text.size();
     p.pacing.spend(2'000 + (30 + p.request.query.size()) * bytes);
-    std::set<std::string> found;
-    for (const auto& snippet :
-         highlight(content, words, p.words(), {.bytes_max = bytes + 240, .snippets_max = 1}))
-      for (const auto& [from, to] : snippet.marks) {
-        std::vector<token> tokens;
-        p.words().analyze(std::string_view{snippet.text}.substr(from, to - from), tokens);
-        for (const auto& word : tokens)
-          found.emplace(word.term);
-      }
-    most = std::max(most, shares.emplace_back(weight_of_terms(p, found)));
+    const snippet_settings whole{.bytes_max = bytes + snippet_settings{}.bytes_max, .snippets_max = 1};
+    auto& terms = all.emplace_back();
+    for (const auto& snippet : highlight(content, words, p.words(), whole))
+      for (const auto& [from, to] : snippet.marks)
+        add_terms(p.words(), std::string_view{snippet.text}.substr(from, to - from), terms);
   }
+  return all;
+}
+
+/// Returns for each passage how much of the query's words it has, from 0 to 1. A word weighs more if few
+/// values have it, and few passages of this one.
+std::vector<double> shares_of_words(const search_plan& p, doc_id d,
+                                    std::span<const search_passage> passages) {
+  const auto matched = matched_terms(p, d, passages);
+  // Unlike BM25's, this rarity stays well above 0 among few values.
+  const auto rarity = [](auto all, auto with_term) {
+    return std::log1p(static_cast<double>(all) / std::max(1.0, static_cast<double>(with_term)));
+  };
+  const auto weight_of = [&](const std::set<std::string>& terms) {
+    double sum = 0;
+    for (const auto& term : terms) {
+      const auto here = std::ranges::count_if(matched, [&](const auto& one) { return one.contains(term); });
+      if (const auto values = p.index.text->documents_with(term, p.view()); values > 0)
+        sum += rarity(p.view()->documents(), values) * rarity(matched.size(), here);
+    }
+    return sum;
+  };
+  std::set<std::string> asked;
+  add_terms(p.words(), p.request.query, asked);
+  std::vector<double> shares(matched.size());
+  std::ranges::transform(matched, shares.begin(), weight_of);
+  const auto most = std::max(weight_of(asked), std::ranges::max(shares));
   for (auto& share : shares)
     share = most > 0 ? share / most : 0;
   return shares;

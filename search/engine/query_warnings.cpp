@@ -1,4 +1,4 @@
-// Warnings about a query whose hits are not those that its words suggest.
+// Warnings about a search whose hits are not those that its words suggest.
 
 #include "base/ascii.hpp"
 #include "search/engine/warnings.hpp"
@@ -30,7 +30,8 @@ std::optional<std::string> sorted_partial_matches(std::span<const search_plan> p
   }
   if (partial == 0) return std::nullopt;
   return "sort: values that have only some of the words are sorted with the others (" +
-         std::to_string(partial) + " of them); fill=0 leaves them out";
+         std::to_string(partial) + " of them); " + (first.wants_vectors() ? "mode=text with " : "") +
+         "fill=0 leaves them out";
 }
 
 std::string quoted_for_filter(std::string_view text) {
@@ -69,7 +70,9 @@ std::optional<std::string> unsearched_value(const search_plan& p, bool found_no_
   if (found_no_words && numbers.empty() && is_json_number(query))
     if (const auto number = parse_json_number(query)) numbers.push_back(*number);
   const auto& searched = p.index.settings.searched;
-  const bool may_be_string = found_no_words && !searched.empty() && query.size() <= keyword_bytes_max;
+  // A request that names such a field has a warning of its own.
+  const bool may_be_string =
+      found_no_words && !searched.empty() && p.request.fields.empty() && query.size() <= keyword_bytes_max;
   if (numbers.empty() && !may_be_string) return std::nullopt;
   query_node equal;
   const auto is_found = [&] {
@@ -97,14 +100,40 @@ std::optional<std::string> unsearched_value(const search_plan& p, bool found_no_
   return std::nullopt;
 }
 
+bool equals_digits_with_leading_zero(const query_node& node) {
+  return node.tag == query_node::type::keyword && node.op == query_node::comparison::equal &&
+         node.text.starts_with('0') && node.text.size() <= grouped_digits_max &&
+         std::ranges::all_of(node.text, ascii::is_digit) &&
+         node.text.find_first_not_of('0') != std::string::npos;
+}
+
+/// `isbn=0316015849` compares with a string, but the table may have had that code as a number.
+std::optional<std::string> lost_leading_zero(const search_plan& p) {
+  const auto* typed = p.filter.tree ? find_node(*p.filter.tree, equals_digits_with_leading_zero) : nullptr;
+  if (typed == nullptr) return std::nullopt;
+  query_node equal;
+  equal.tag = query_node::type::number;
+  equal.field = typed->field;
+  equal.number = parse_json_number(typed->text.substr(typed->text.find_first_not_of('0'))).value();
+  if (!p.index.text->matches_at_least(p.matching(equal, or_null(p.filter.unfiltered)), 1))
+    return std::nullopt;
+  return "filter: " + typed->text + " is a string, but " + quoted_key(equal.field) + " has the number " +
+         to_text(equal.number) + "; leave out the leading zeros";
+}
+
 } // namespace
 
 std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool found_nothing) {
   const auto& first = plans.front();
   const auto& request = first.request;
-  if (!first.wants_text() || !first.query.tree || first.query.tree->tag == query_node::type::everything)
-    return {};
   std::vector<std::string> out;
+  const auto add_first = [&](const auto& warning_of) {
+    for (const auto& p : plans)
+      if (auto text = warning_of(p)) return out.push_back(*std::move(text));
+  };
+  if (found_nothing) add_first(lost_leading_zero);
+  if (!first.wants_text() || !first.query.tree || first.query.tree->tag == query_node::type::everything)
+    return out;
   if (auto text = sorted_partial_matches(plans)) out.push_back(*std::move(text));
   // In the query language a number may belong to a comparison.
   if (request.syntax != search_syntax::plain && request.query.find_first_of("=<>:") != std::string::npos)
@@ -120,11 +149,7 @@ std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool
       std::ranges::any_of(plans, [](auto& p) { return !p.index.settings.searched.empty(); }) ||
       is_json_number(ascii::trimmed(request.query));
   const bool found_no_words = may_lack_words && may_be_value && std::ranges::none_of(plans, has_match);
-  for (const auto& p : plans)
-    if (auto text = unsearched_value(p, found_no_words)) {
-      out.push_back(*std::move(text));
-      break;
-    }
+  add_first([&](const search_plan& p) { return unsearched_value(p, found_no_words); });
   return out;
 }
 

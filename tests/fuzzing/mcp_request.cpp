@@ -32,7 +32,7 @@ void run(std::string_view input) {
   net::mcp_exchange exchange{{true, writes, "0"}};
   auto next = exchange.begin(request);
   for (int asked = 1; next; ++asked) {
-    require(asked <= 2, "an empty node is asked at most twice");
+    require(asked <= 4, "an empty node is asked at most once for each stage of a search");
     auto call = api.translate(*std::move(next)).call;
     require(!call || writes || !std::holds_alternative<write_request>(call->body), "writes need the setting");
     next = exchange.resume(call ? call->renderer.render(empty_answer(*call)) : std::move(call).response());

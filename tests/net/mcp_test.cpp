@@ -125,6 +125,7 @@ TEST(mcp, wrong_messages_get_the_codes_of_the_specification) {
   }
   EXPECT_EQ(play(test::post("/mcp", R"({"jsonrpc":"2.0","method":"notifications/initialized"})")).status,
             202U);
+  EXPECT_EQ(play(call("search", R"({"query":"\ud83d"})")).at("/id"), 7);
   EXPECT_EQ(play(test::get("/mcp")).status, 405U);
   EXPECT_EQ(play(message("ping"), {}, {false, false, {}}).status, 404U);
 }
@@ -148,7 +149,7 @@ TEST(mcp, wrong_arguments_are_named) {
            {"get", R"({"key":true})", "key must be a string"},
            {"get", R"({"key":"a","key":"b"})", "key is given twice"},
            {"get", R"({"name":"a"})", "the arguments are key, offset"},
-           {"search", R"({"filter":{"a":1}})", "must be a string. On fields from collections: price<20"},
+           {"search", R"({"filter":{"a":1}})", "must be a string. price<20"},
            {"search", R"({"limit":101})", "limit must be a whole number from 1 to 100"},
            {"search", R"({"limit":"2 or 3"})", "limit must be a whole number"},
            {"search", R"({"facets":"{}"})", "facets must be an array"},
@@ -244,7 +245,7 @@ TEST(mcp, a_search_for_all_values_needs_no_model) {
     EXPECT_EQ(found.output("/mode"), "text") << arguments;
     EXPECT_FALSE(json::parse(found.asked.at(0).body).as_object().contains("vectors")) << arguments;
   }
-  EXPECT_EQ(play(call("search", R"({"query":"a*"})"), {none, none}).output("/mode"), "hybrid");
+  EXPECT_EQ(play(call("search", R"({"query":"a*"})"), {none, none, none}).output("/mode"), "hybrid");
 }
 
 TEST(mcp, an_outage_is_waited_for_once) {

@@ -104,7 +104,13 @@ def test_values_that_lack_a_word_are_found_and_said_to_be_so(shop):
     assert shop(query="steel kettle")["similar"][0]["key"] == "Glass kettle"
     found = shop(query="something to water the flowers with")
     assert found["hits"][0]["key"] == "Garden hose" and found["total"] < 12
-    assert "no value has all the words" in found["warnings"][0]
+    assert "no value has" in found["warnings"][0]
+    assert "merely the nearest" in shop(query="zzzqqq", limit=3)["warnings"][0]
+    cheap = shop(query="sleeping bag", filter="price<95")
+    assert (cheap["total"], cheap["similar"][0]["key"]) == (0, "Skipping rope with a bag")
+    plain, with_article = (shop(query=words, sort="price") for words in ("sleeping bag", "a sleeping bag"))
+    assert [hit["key"] for hit in with_article["hits"]] == [hit["key"] for hit in plain["hits"]]
+    assert shop(query=" ")["total"] == shop()["total"] == 12
     assert "some of them" in shop(query="cheap kettle", sort="price")["warnings"][0]
 
 

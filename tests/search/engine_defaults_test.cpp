@@ -35,6 +35,23 @@ TEST(sorted_partial_matches, get_a_warning_unless_the_caller_has_chosen_them) {
   }
 }
 
+TEST(optional_stop_words, are_not_needed_for_a_match_but_rank_it) {
+  store s;
+  s.add_collection("c", {.prefix = {}, .language = "english"},
+                   {R"({"a":"vitamin pills"})", R"({"a":"vitamin a pills"})", R"({"a":"a bag"})",
+                    R"({"a":"the who"})", R"({"a":"the tent"})"});
+  const auto found = [&](const char* query, bool are_optional) {
+    auto asked = plain_ask_of(query);
+    asked.fill = 0;
+    asked.optional_stop_words = are_optional;
+    return keys_of(s.answer(asked));
+  };
+  EXPECT_THAT(found("vitamin a", false), ElementsAre("c/1"));
+  EXPECT_THAT(found("vitamin a", true), ElementsAre("c/1", "c/0"));
+  EXPECT_THAT(found("the vitamin bag", true), IsEmpty());
+  EXPECT_THAT(found("the who", true), ElementsAre("c/3"));
+}
+
 TEST(a_text_that_is_the_query, leads_the_numbers_that_equal_or_continue_it) {
   keys books{R"({"title":"1984","about":"A long account of a state that watches all of its citizens"})",
              R"({"title":"Emma","votes":1984})", R"({"title":"Ivanhoe","votes":19843})",
@@ -78,6 +95,20 @@ TEST(a_value_that_is_no_word, gets_the_filter_that_finds_it) {
     EXPECT_THAT(s.answer(plain_ask_of(query)).warnings, IsEmpty()) << query;
 }
 
+TEST(a_filter_with_a_leading_zero, is_told_of_the_number_without_it) {
+  store s;
+  s.add_collection("c", {}, {R"({"isbn":316015849})", R"({"isbn":"043965548X"})", R"({"isbn":"007"})"});
+  search_request asked;
+  asked.filter = "isbn=0316015849";
+  EXPECT_THAT(s.answer(asked).warnings, ElementsAre(HasSubstr("has the number 316015849")));
+  const key_ranges others{{"c/1", "c/2"}};
+  EXPECT_THAT(s.answer(asked, &others).warnings, IsEmpty());
+  for (const auto* filter : {"isbn=007", "isbn=008", "isbn=000"}) {
+    asked.filter = filter;
+    EXPECT_THAT(s.answer(asked).warnings, IsEmpty()) << filter;
+  }
+}
+
 TEST(passages_of_a_hybrid_search, are_chosen_by_words_too) {
   model_store s;
   s.put_passages("a", "The root of a path. Set root_path here. A proxy.",
@@ -93,9 +124,13 @@ TEST(passages_of_a_hybrid_search, are_chosen_by_words_too) {
   };
   auto asked = hybrid_ask_of("root_path", {1, 0});
   EXPECT_THAT(numbers(asked), ElementsAre(1, 0, 2));
-  EXPECT_THAT(numbers(hybrid_ask_of("what is a gateway", {1, 0})), ElementsAre(0, 1, 2));
+  EXPECT_THAT(numbers(hybrid_ask_of("which gateway", {1, 0})), ElementsAre(0, 1, 2));
   asked.text_weight = 0;
   EXPECT_THAT(numbers(asked), ElementsAre(0, 1, 2));
+  s.erase("a");
+  s.put_passages("b", "Your application. Set root_path. An application. My application.",
+                 {{{0, 17}, {18, 32}, {33, 48}, {49, 64}}, {1, 0, 20, 5, 1, 0, 1, 0}});
+  EXPECT_EQ(numbers(hybrid_ask_of("root_path of the application", {1, 0})).at(0), 1U);
 }
 
 TEST(a_russian_beginning, is_found_with_and_without_the_dots_of_yo) {

@@ -100,6 +100,8 @@ export interface SearchParameters {
   relevantAfterFilter?: boolean | undefined;
   /** Values with only some of the words follow where fewer than so many have all. */
   fill?: number | undefined;
+  /** A value that lacks only stop words counts as having all the words. */
+  optionalStopWords?: boolean | undefined;
   near?: Near | undefined;
   box?: Box | undefined;
   /** These multiply the score: "in_stock=true^2", "sold^1.5", "published~30d^2", "@distance~5km^2". */

@@ -65,6 +65,7 @@ class AsyncSearchMethods(AsyncClientBase):
         keys: Optional[Iterable[Key]] = None,
         ef: Optional[int] = None,
         text_fallback: bool = False,
+        optional_stop_words: bool = False,
     ) -> SearchResult:
         """Searches values by words (``mode="text"``, the default), by meaning ("semantic") or by both ("hybrid").
 
@@ -76,6 +77,7 @@ class AsyncSearchMethods(AsyncClientBase):
         fields. ``min_similarity`` is the least score with which a value is found by its meaning; ``relevant`` chooses
         one. ``distinct`` gives one hit for each value of a field, and ``select`` only these members of JSON values.
         Values with some of the words follow where fewer than ``fill`` have all: by default ``limit``, at least 10.
+        With ``optional_stop_words``, a value that lacks only stop words counts as having all.
 
         ``min_similarity="auto"`` fits the model. ``near`` and ``box`` find values by their points, and with ``near``
         ``sort="@distance"`` puts the nearest first. ``boost`` multiplies scores: ["in_stock=true^2", "sold^1.5"].
@@ -110,6 +112,7 @@ class AsyncSearchMethods(AsyncClientBase):
             near=near, box=box, boost=boost, collation=collation, group_size=group_size,
             relevant_after_filter=relevant_after_filter or None, passages=passages, like=like, keys=keys, ef=ef,
             include_vectors=include_vectors or None, text_fallback=text_fallback or None,
+            optional_stop_words=optional_stop_words or None,
         )  # fmt: skip
         request = protocol.post("/v1/search", body, write=False, waits=wait)
         answer = await self._transport.call(request.noting_vectors())

@@ -200,6 +200,7 @@ export interface Search {
   like?: WireKey;
   as_you_type?: boolean;
   fill?: number;
+  optional_stop_words?: boolean;
   relevant?: boolean;
   relevant_after_filter?: boolean;
   min_similarity?: "auto";

@@ -193,10 +193,11 @@ export function searchOf(query: Query, byMeaning: boolean): actions.Search {
  * any. The filter has no part in that decision, or ticking a facet could bring in other values.
  */
 async function narrowedForSorting(query: Query, find: (search: actions.Search) => Promise<Found>) {
-  const strict = { ...searchOf(query, false), fill: 0 };
-  if (!strict.sort || strict.q === "*" || query.distant || query.mode === "semantic") return undefined;
-  const { q, as_you_type, fill, collection, prefix } = strict;
-  const probe = await find({ q, as_you_type, fill, collection, prefix, limit: 1, values: false, highlights: false });
+  const strict = { ...searchOf(query, false), fill: 0, optional_stop_words: true };
+  if (!strict.sort || strict.q === "*" || query.distant || strict.mode === "semantic") return undefined;
+  const { q, as_you_type, fill, optional_stop_words, collection, prefix } = strict;
+  const words = { q, as_you_type, fill, optional_stop_words };
+  const probe = await find({ ...words, collection, prefix, limit: 1, values: false, highlights: false });
   return probe.total > 0 ? strict : undefined;
 }
 

@@ -204,4 +204,7 @@ export async function aTableWorksWithTheDefaults(visit) {
   await hasTexts(page.locator(".hit a:focus"), ["books/2"]);
   await radio(page, "Table").check();
   await hasTexts(page.getByRole("columnheader"), ["Key", "title", "votes", "isbn", "author", "book_id", "image_url"]);
+
+  const heading = (await visit.open("n1", "collections", PHONE)).getByRole("heading", { name: "Collections", level: 2 });
+  assert.ok((await heading.boundingBox()).height < 40, "the heading has one line");
 }

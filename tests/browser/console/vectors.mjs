@@ -22,10 +22,12 @@ async function addPhotos(visit) {
 
 export async function similarValues(visit) {
   await addPhotos(visit);
-  const page = await visit.open("n1", "search?collection=photos&q=lake&sort=title:asc", CLIPBOARD);
+  const page = await visit.open("n1", "search?collection=photos&q=lake", CLIPBOARD);
   await sees(page, "the vectors come from clients");
   await hasKeys(page, ["photos/1", "photos/4"]);
   await radio(page, "Meaning").waitFor({ state: "detached" });
+  await field(page, "Sort").selectOption({ label: "title, A to Z" });
+  await sees(page, "Only the values with all the words are sorted");
   await link(page, "Similar").click();
   await hasKeys(page, ["photos/3", "photos/2"]);
   await isAccessible(page);

@@ -60,8 +60,9 @@ result<builtin_model> open_model_dir(const config::embedding_settings& e) {
   return builtin_model{{embedding_provider::builtin, opened.name, opened.config.width, vector_metric::cosine,
                         0, e.query_prefix, e.document_prefix},
                        make,
-                       [shared = *data, prefix = e.document_prefix](std::string_view text, std::size_t most) {
-                         return shared->passages_of(text, prefix, most);
+                       [shared = *data, prefix = e.document_prefix](std::string_view text, std::size_t most,
+                                                                    std::size_t measured_bytes_max) {
+                         return shared->passages_of(text, prefix, most, measured_bytes_max);
                        },
                        opened.config.tokens,
                        summary_of(opened),

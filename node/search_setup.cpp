@@ -140,11 +140,12 @@ result<embedder_factory> open_provider(const config::embedding_settings& e, mode
   model = {e.provider,     model_name_of(e), e.dimension, e.metric, static_cast<std::uint32_t>(passage_bytes),
            e.query_prefix, e.document_prefix};
   if (e.provider == embedding_provider::client) return embedder_factory{};
-  out.passages = {[bytes = e.passage_bytes](std::string_view text, std::size_t most) {
-                    return search::split_passages(text, {bytes, bytes, most},
-                                                  [](std::string_view part) { return part.size(); });
-                  },
-                  bytes_that_always_fit(e.passage_bytes)};
+  out.passages = {
+      [bytes = e.passage_bytes](std::string_view text, std::size_t most, std::size_t measured_bytes_max) {
+        return search::split_passages(text, {bytes, bytes, most, measured_bytes_max},
+                                      [](std::string_view part) { return part.size(); });
+      },
+      bytes_that_always_fit(e.passage_bytes)};
   return http_factory(e, out);
 }
 

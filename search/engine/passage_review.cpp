@@ -25,12 +25,17 @@ std::optional<value_warning> passage_review::warning_about(const put_operation& 
 
 std::size_t passage_review::embedded_bytes(const std::string& alias, std::string_view text) {
   auto& so_far = split_[alias];
-  if (so_far.bytes >= split_bytes_max) return limits::passages_max * so_far.bytes / so_far.passages;
-  const auto passages = models_->at(alias).split(text, limits::passages_max + 1);
-  if (passages.empty()) return text.size();
-  so_far.bytes += passages.back().end;
-  so_far.passages += passages.size();
-  return passages.size() > limits::passages_max ? passages.back().begin : text.size();
+  if (!so_far.is_enough) {
+    const auto passages = models_->at(alias).split(text, limits::passages_max + 1, split_bytes_max);
+    if (passages.empty()) return text.size();
+    so_far.bytes += passages.back().end;
+    so_far.passages += passages.size();
+    so_far.is_enough = so_far.bytes >= split_bytes_max;
+    if (passages.size() > limits::passages_max) return passages.back().begin;
+    if (text.find_first_not_of(" \t\r\n", passages.back().end) == std::string_view::npos) return text.size();
+    so_far.is_enough = true;
+  }
+  return limits::passages_max * so_far.bytes / so_far.passages;
 }
 
 } // namespace troupe::search

@@ -22,8 +22,9 @@ using passages_by_model = std::map<std::string, model_passages, std::less<>>;
 /// Reviews the values of one write. The arguments of the constructor must outlive it.
 class passage_review {
 public:
-  /// Splitting takes a few milliseconds for each long value. After so many bytes, the further values of the
-  /// write are judged by the average size of the passages that have been found.
+  /// Splitting takes a few milliseconds for each long value, and far longer for a text without spaces, which
+  /// is measured again and again. After so many bytes, the rest of the write is judged by the average size of
+  /// the passages that have been found.
   static constexpr std::size_t split_bytes_max = 128 << 10;
 
   passage_review(const index_scope& scope, const passages_by_model& models, collection_table collections,
@@ -37,6 +38,7 @@ private:
   struct split_texts {
     std::size_t bytes = 0;
     std::size_t passages = 0;
+    bool is_enough = false; ///< nothing more is split
   };
 
   /// Returns how many bytes from the beginning of the text are embedded.

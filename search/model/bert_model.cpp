@@ -137,15 +137,17 @@ bert_model::bert_model(std::shared_ptr<const bert_model_data> data, text_prefixe
       network_(data_->config, data_->weights, kernel) {}
 
 std::vector<passage> bert_model_data::passages_of(std::string_view text, std::string_view prefix,
-                                                  std::size_t count_max) const {
+                                                  std::size_t count_max,
+                                                  std::size_t measured_bytes_max) const {
   token_ids counted;
   const auto pieces = [&](std::string_view some) {
     counted.clear();
     tokenizer.encode(some, counted);
     return counted.size();
   };
-  return split_passages(text, {config.tokens - 2 - pieces(prefix), bert_passage_bytes_max, count_max},
-                        pieces);
+  return split_passages(
+      text, {config.tokens - 2 - pieces(prefix), bert_passage_bytes_max, count_max, measured_bytes_max},
+      pieces);
 }
 
 result<std::unique_ptr<bert_model>> bert_model::make(std::shared_ptr<const bert_model_data> data,

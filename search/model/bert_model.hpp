@@ -31,8 +31,8 @@ struct bert_model_data {
   static result<std::shared_ptr<const bert_model_data>> read(const model_reader& files);
 
   /// Splits a text into passages that fit the model after this prefix.
-  std::vector<passage> passages_of(std::string_view text, std::string_view prefix,
-                                   std::size_t count_max) const;
+  std::vector<passage> passages_of(std::string_view text, std::string_view prefix, std::size_t count_max,
+                                   std::size_t measured_bytes_max = SIZE_MAX) const;
 };
 
 /// Put in front of texts, for models that were trained so.

@@ -87,6 +87,7 @@ public:
       const std::size_t end = end_of_passage(at);
       passages.push_back({static_cast<std::uint32_t>(at), static_cast<std::uint32_t>(end)});
       at = skip_blanks(text_, end);
+      if (measured_bytes_ >= limits_.measured_bytes_max) break;
     }
     return passages;
   }
@@ -98,8 +99,13 @@ private:
     bool good = false; ///< the end of a sentence, a paragraph or the text
   };
 
-  bool fits(std::size_t begin, std::size_t end) const {
-    return end - begin <= limits_.bytes_max && size_of_(text_.substr(begin, end - begin)) <= limits_.size_max;
+  std::size_t measure(std::size_t begin, std::size_t end) {
+    measured_bytes_ += end - begin;
+    return size_of_(text_.substr(begin, end - begin));
+  }
+
+  bool fits(std::size_t begin, std::size_t end) {
+    return end - begin <= limits_.bytes_max && measure(begin, end) <= limits_.size_max;
   }
 
   /// Adds the sizes of words until the limit is reached. The sum is only an estimate, because a model's
@@ -110,7 +116,7 @@ private:
     std::size_t sum = 0;
     for (std::size_t at = begin; at < text_.size();) {
       const auto w = word_at(text_, at, limits_.bytes_max);
-      sum += size_of_(text_.substr(at, w.end - at));
+      sum += measure(at, w.end);
       if (sum > limits_.size_max || w.end - begin > limits_.bytes_max) break;
       const auto next = skip_blanks(text_, w.end);
       const bool ends = w.last_of_sentence || has_empty_line(text_.substr(w.end, next - w.end));
@@ -126,7 +132,7 @@ private:
   }
 
   /// The longest part of a word that fits, found by binary search; at least one code point.
-  std::size_t end_within_word(std::size_t begin) const {
+  std::size_t end_within_word(std::size_t begin) {
     const auto whole = word_at(text_, begin, limits_.bytes_max);
     std::vector<std::size_t> ends;
     for (std::size_t at = begin; at < whole.end;)
@@ -143,6 +149,7 @@ private:
   const passage_limits& limits_;
   const passage_measure& size_of_;
   std::vector<place> places_; ///< in the current passage
+  std::size_t measured_bytes_ = 0;
 };
 
 } // namespace

@@ -16,6 +16,8 @@ struct passage_limits {
   std::size_t bytes_max = 0; ///< of one passage; also limits the length of the arguments of
                              ///< `size_of`
   std::size_t count_max = limits::passages_max; ///< most passages; the text after them is left out
+  /// No further passage is begun once `size_of` has been given so many bytes.
+  std::size_t measured_bytes_max = SIZE_MAX;
 };
 
 /// Returns the size of a part of the text in the model's unit (for example pieces or bytes). The size of a
@@ -30,8 +32,10 @@ using passage_measure = std::function<std::size_t(std::string_view)>;
 std::vector<passage> split_passages(std::string_view text, const passage_limits& limits,
                                     const passage_measure& size_of);
 
-/// Splits the text of a value as a certain model does, into at most so many passages. Any thread may call it.
-using passage_splitter = std::function<std::vector<passage>(std::string_view text, std::size_t count_max)>;
+/// Splits the text of a value as a certain model does, within two of the passage_limits. Any thread may call
+/// it.
+using passage_splitter = std::function<std::vector<passage>(std::string_view text, std::size_t count_max,
+                                                            std::size_t measured_bytes_max)>;
 
 /// The two halves of a passage of `text`, split at the white space that is nearest to its middle, or between
 /// code points if its middle half has none. A half that is only white space is left out. Precondition: the

@@ -55,13 +55,15 @@ result<std::unique_ptr<use_model>> use_model::make(const std::string& path) {
   return std::make_unique<use_model>(std::move(*data));
 }
 
-std::vector<passage> use_model_data::passages_of(std::string_view text, std::size_t count_max) const {
+std::vector<passage> use_model_data::passages_of(std::string_view text, std::size_t count_max,
+                                                 std::size_t measured_bytes_max) const {
   use_tokenizer::scratch scratch;
   std::string folded;
-  return split_passages(text, {use_pieces_max, use_passage_bytes_max, count_max}, [&](std::string_view part) {
-    fold_white_space(part, folded);
-    return tokenizer.encode(folded, scratch).size();
-  });
+  return split_passages(text, {use_pieces_max, use_passage_bytes_max, count_max, measured_bytes_max},
+                        [&](std::string_view part) {
+                          fold_white_space(part, folded);
+                          return tokenizer.encode(folded, scratch).size();
+                        });
 }
 
 use_model::use_model(std::shared_ptr<const use_model_data> data, kernel with)

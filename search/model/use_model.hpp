@@ -34,7 +34,8 @@ struct use_model_data {
   static result<std::shared_ptr<const use_model_data>> make(std::shared_ptr<const model_file> file);
 
   /// Splits a text into passages that fit the model.
-  std::vector<passage> passages_of(std::string_view text, std::size_t count_max) const;
+  std::vector<passage> passages_of(std::string_view text, std::size_t count_max,
+                                   std::size_t measured_bytes_max = SIZE_MAX) const;
 };
 
 /// Universal Sentence Encoder lite: maps English sentences to unit vectors of 512 dimensions. A text of at

@@ -12,9 +12,10 @@ using testing::Not;
 
 /// A model whose passages have so many bytes, and which counts the bytes that it is given.
 model_passages model_of(std::size_t bytes, std::size_t& split_bytes) {
-  return {[bytes, &split_bytes](std::string_view text, std::size_t most) {
+  return {[bytes, &split_bytes](std::string_view text, std::size_t most, std::size_t measured_bytes_max) {
             split_bytes += text.size();
-            return split_passages(text, {bytes, bytes, most}, [](auto part) { return part.size(); });
+            return split_passages(text, {bytes, bytes, most, measured_bytes_max},
+                                  [](auto part) { return part.size(); });
           },
           bytes};
 }
@@ -72,6 +73,19 @@ TEST_F(reviewed_passages, a_large_write_is_judged_without_splitting_all_of_its_v
     EXPECT_THAT(warning(review, "long", 7'000), Not(testing::IsEmpty()));
   }
   EXPECT_LT(split_bytes, 2 * passage_review::split_bytes_max);
+}
+
+TEST_F(reviewed_passages, a_text_without_spaces_is_judged_by_its_first_passages) {
+  std::size_t measured = 0;
+  models[""].split = [&](std::string_view text, std::size_t most, std::size_t measured_bytes_max) {
+    return split_passages(text, {400, 16'000, most, measured_bytes_max}, [&](std::string_view part) {
+      measured += part.size();
+      return part.size();
+    });
+  };
+  EXPECT_THAT(warning("k", 51'200), HasSubstr("about 50 %"));
+  EXPECT_LT(measured, 2 * passage_review::split_bytes_max);
+  EXPECT_EQ(warning("k", 25'600), "");
 }
 
 } // namespace

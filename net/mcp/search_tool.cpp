@@ -150,6 +150,9 @@ result<std::string> search_tool::output(std::string_view answer, std::string_vie
                        "hits, total and facets are those of the values that have " +
                        (mode == "semantic" ? "" : "some of them") + (mode == "hybrid" ? " or " : "") +
                        (mode == "text" ? "" : "a similar meaning"));
+  else if (has_query_ && total == 0 && arguments_.text("sort") && !arguments_.text("mode"))
+    warnings.emplace_back(
+        "a sorted search goes by words alone; to find a similar meaning, use the mode hybrid");
   if (json_member(answer, "facets").size() > tool_page::bytes_max)
     return error{errc::too_large, "the facets are too large; ask for fewer"};
   return json_object([&](json_writer& out) {

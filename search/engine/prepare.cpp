@@ -82,11 +82,13 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   const auto finds = [&](const query_node& wanted, std::size_t count) {
     return count == 0 || c.index.text->matches_at_least(c.matching_in_fields(wanted, counted), count);
   };
-  std::vector<query_node> optional;
   if (c.request.optional_stop_words) {
-    const auto is_stop_word = [](const query_node& word) { return word.unmarked; };
-    std::ranges::copy_if(words, std::back_inserter(optional), is_stop_word);
-    std::erase_if(words, is_stop_word);
+    // A stop word at the end introduces nothing, so it is a name, as in "vitamin a".
+    const auto is_optional = [last = words.back().begin](const query_node& word) {
+      return word.unmarked && word.begin != last;
+    };
+    std::ranges::copy_if(words, std::back_inserter(out.optional_words), is_optional);
+    std::erase_if(words, is_optional);
   }
   auto all = group_of(type::all_of, words);
   const bool has_parts = words.size() > 1 && typed.has_content_words();
@@ -95,7 +97,7 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   out.needs_all_words = is_filled && c.wants_vectors() && (!c.request.fill || c.request.fill_before_filter);
   if (!has_parts || (is_filled && !out.needs_all_words)) {
     out.tree = pair_of(type::preferred, std::move(all), std::move(wholes));
-    std::ranges::move(optional, std::back_inserter(out.tree->children));
+    std::ranges::copy(out.optional_words, std::back_inserter(out.tree->children));
     return out;
   }
   out.all_words = std::move(all);

@@ -34,6 +34,21 @@ std::optional<std::string> sorted_partial_matches(std::span<const search_plan> p
          "fill=0 leaves them out";
 }
 
+/// A stop word may matter, as in "coffee with sugar". Only the caller can tell.
+std::optional<std::string> matches_without_stop_word(const search_plan& p) {
+  if (p.query.optional_words.empty()) return std::nullopt;
+  const auto found = p.slots_matching(p.query.all_words ? *p.query.all_words : *p.query.tree);
+  for (const auto& word : p.query.optional_words) {
+    auto lacking = found;
+    lacking.subtract(p.slots_matching(word));
+    if (lacking.count() == 0 || lacking.count() == found.count()) continue;
+    const auto typed = p.request.query.substr(word.begin, word.end - word.begin);
+    return "q: some of the matches lack the word " + quoted_key(typed) +
+           "; if it matters, add it to the filter";
+  }
+  return std::nullopt;
+}
+
 std::string quoted_for_filter(std::string_view text) {
   std::string out = "\"";
   for (const char c : text)
@@ -135,6 +150,7 @@ std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool
   if (!first.wants_text() || !first.query.tree || first.query.tree->tag == query_node::type::everything)
     return out;
   if (auto text = sorted_partial_matches(plans)) out.push_back(*std::move(text));
+  add_first(matches_without_stop_word);
   // In the query language a number may belong to a comparison.
   if (request.syntax != search_syntax::plain && request.query.find_first_of("=<>:") != std::string::npos)
     return out;

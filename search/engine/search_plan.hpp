@@ -17,9 +17,10 @@ const T* or_null(const std::optional<T>& value) {
 }
 
 struct planned_query {
-  std::optional<query_node> tree;      ///< semantic: only for rules and highlights, and may be none
-  std::optional<query_node> all_words; ///< plain, if `tree` finds values with only some of them
-  std::optional<query_node> whole;     ///< plain, hybrid: finds values of which a text is the query itself
+  std::optional<query_node> tree;         ///< semantic: only for rules and highlights, and may be none
+  std::optional<query_node> all_words;    ///< plain, if `tree` finds values with only some of them
+  std::optional<query_node> whole;        ///< plain, hybrid: finds values of which a text is the query itself
+  std::vector<query_node> optional_words; ///< plain: the stop words that a match need not have
   std::vector<search_correction> corrections;
   bool needs_all_words = false; ///< hybrid: some of the words add to a score, but make no hit
 };

@@ -110,6 +110,7 @@ def test_values_that_lack_a_word_are_found_and_said_to_be_so(shop):
     assert (cheap["total"], cheap["similar"][0]["key"]) == (0, "Skipping rope with a bag")
     plain, with_article = (shop(query=words, sort="price") for words in ("sleeping bag", "a sleeping bag"))
     assert [hit["key"] for hit in with_article["hits"]] == [hit["key"] for hit in plain["hits"]]
+    assert "use the mode hybrid" in shop(query="irrigation", sort="price")["warnings"][-1]
     assert shop(query=" ")["total"] == shop()["total"] == 12
     assert "some of them" in shop(query="cheap kettle", sort="price")["warnings"][0]
 

@@ -44,12 +44,16 @@ TEST(optional_stop_words, are_not_needed_for_a_match_but_rank_it) {
     auto asked = plain_ask_of(query);
     asked.fill = 0;
     asked.optional_stop_words = are_optional;
-    return keys_of(s.answer(asked));
+    return s.answer(asked);
   };
-  EXPECT_THAT(found("vitamin a", false), ElementsAre("c/1"));
-  EXPECT_THAT(found("vitamin a", true), ElementsAre("c/1", "c/0"));
-  EXPECT_THAT(found("the vitamin bag", true), IsEmpty());
-  EXPECT_THAT(found("the who", true), ElementsAre("c/3"));
+  EXPECT_THAT(keys_of(found("vitamin a pills", false)), ElementsAre("c/1"));
+  EXPECT_THAT(keys_of(found("vitamin a pills", true)), ElementsAre("c/1", "c/0"));
+  EXPECT_THAT(found("vitamin a pills", true).warnings, ElementsAre(HasSubstr("lack the word")));
+  EXPECT_THAT(keys_of(found("the pills", true)), testing::SizeIs(2));
+  EXPECT_THAT(found("the pills", true).warnings, IsEmpty());
+  EXPECT_THAT(keys_of(found("vitamin a", true)), ElementsAre("c/1"));
+  EXPECT_THAT(keys_of(found("the vitamin bag", true)), IsEmpty());
+  EXPECT_THAT(keys_of(found("the who", true)), ElementsAre("c/3"));
 }
 
 TEST(a_text_that_is_the_query, leads_the_numbers_that_equal_or_continue_it) {

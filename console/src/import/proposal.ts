@@ -18,6 +18,13 @@ const FIELDS_MAX = 64;
 /** People type these numbers to find a record. */
 const CODE = /(?:^|[\W_])(?:isbn|issn|ean|gtin|upc|sku|code|zip|postcode|phone|model|number|nr|year)\d*(?:$|[\W_])/i;
 
+/** Without the name of its column, a yes or a number with its unit has no meaning. */
+const ANSWER = /^(?:yes|no|true|false|n\/a|[\d.,]+ ?\p{L}{1,4})$/iu;
+
+/** One cell may list several, also as JSON. */
+const hasOnlyAddresses = (text: string) =>
+  isAddress(text) || text.split(/[\s"'[\]]+/).every((one) => /^[,;|]?$/.test(one) || isAddress(one));
+
 const isCode = (column: string) => CODE.test(column.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")) || isIdentifier(column);
 
 /** `typeOf` returns the type that a column gets. Undefined: the file is no table, so later records may have other fields. */
@@ -32,10 +39,10 @@ export function proposalFor({ columns, first = [] }: Imported, typeOf: (column: 
     2 * samplesOf(column).filter(holds).length > samplesOf(column).length;
   const texts = names.filter((one) => ["text", "list"].includes(typeOf(one)));
   const searched = names.filter((one) =>
-    texts.includes(one) ? !mostly(one, isAddress) : isCode(one) && !isCoordinate(one),
+    texts.includes(one) ? !mostly(one, hasOnlyAddresses) : isCode(one) && !isCoordinate(one),
   );
-  const embedded = searched.filter(
-    (one) => texts.includes(one) && !isCode(one) && !mostly(one, (text) => !/\p{L}{2}|\p{Lo}/u.test(text)),
-  );
+  const says = (column: string) =>
+    !mostly(column, (text) => !/\p{L}{2}|\p{Lo}/u.test(text) || ANSWER.test(text));
+  const embedded = searched.filter((one) => texts.includes(one) && !isCode(one) && says(one));
   return searched.length > 0 ? { columns: names, texts, searched, embedded } : undefined;
 }

@@ -184,6 +184,11 @@ function books() {
 
 export async function aTableWorksWithTheDefaults(visit) {
   const page = await visit.open("n1", "import");
+  const pictures = '"[""https://pictures.example/1"", ""https://pictures.example/2""]"';
+  await chooseFile(page, "films.csv", `title,length,pictures\nHeat,170 min,${pictures}\nRan,162 min,${pictures}`);
+  await sees(page, "Search by words in title, length.");
+  await sees(page, "by meaning in title.");
+  await button(page, "Choose another file").click();
   await chooseFile(page, "books.csv", books());
   await sees(page, "Search by words in book_id, isbn, author, title.");
   await page.getByText("Choose other fields").click();

@@ -30,8 +30,19 @@ constexpr std::uint32_t rules_of_0_4 = 0;
 constexpr std::uint32_t rules_of_0_5 = 0x100;
 constexpr std::uint32_t current_rules = 0x200;
 
+/// Whether the text has the hash of short_texts::hash_of_text() for digits, also as groups of them.
+bool is_only_digits(std::string_view text, analyzer& words) {
+  if (std::ranges::any_of(text, [](char c) { return (c | 0x20) >= 'a' && (c | 0x20) <= 'z'; })) return false;
+  std::vector<token> tokens;
+  words.analyze(text, tokens);
+  return !grouped_numbers(text).empty() ||
+         (!tokens.empty() && tokens.front().position == tokens.back().position &&
+          short_texts::is_digits(tokens.front().term));
+}
+
 /// To find these values takes less time than to index all.
-bool is_indexed_differently_since(std::uint32_t rules, const document& d, const engine_settings& s) {
+bool is_indexed_differently_since(std::uint32_t rules, const document& d, const engine_settings& s,
+                                  analyzer& words) {
   if (rules != rules_of_0_4 && rules != rules_of_0_5) return true;
   const auto content = extract(d, s.searched, {}, {}, s.infix);
   if (rules == rules_of_0_4 && content.is_partial) return true;
@@ -40,10 +51,10 @@ bool is_indexed_differently_since(std::uint32_t rules, const document& d, const 
     return true;
   const auto former_html = rules == rules_of_0_4 ? html_rules::plain : html_rules::boundaries;
   return std::ranges::any_of(content.texts, [&](const text_part& part) {
-    if (part.is_number) return true;
+    if (part.is_number) return rules == rules_of_0_4 && parse_json_number(part.text) > number_word_max;
     const bool is_html = std::ranges::count(s.html, part.field) > 0;
     const auto text = is_html ? text_of_html(part.text) : part.text;
-    return (is_html && text != text_of_html(part.text, former_html)) ||
+    return is_only_digits(text, words) || (is_html && text != text_of_html(part.text, former_html)) ||
            (rules == rules_of_0_4 && part.has_codes && !grouped_numbers(text).empty());
   });
 }
@@ -180,7 +191,8 @@ bool engine::impl::confirm(doc_id d, loaded_values& saved) {
   if (!former.is_loaded || former.mod_revision != now.mod_revision) return false;
   const auto mark = former.checksum - checksum_of(now) - size_mark(now, settings.scope);
   if (mark != current_rules) text_changes += text_change_bytes; // so that it is saved with the current mark
-  const bool same = mark == current_rules || !is_indexed_differently_since(mark, document_of(d), settings);
+  const bool same =
+      mark == current_rules || !is_indexed_differently_since(mark, document_of(d), settings, text->words());
   saved.confirmed += same ? 1 : 0;
   return same;
 }

@@ -50,8 +50,8 @@ void inverted_index::end_part(std::size_t words, std::span<const term_number> fi
   std::uint64_t hash = 0;
   for (const auto t : first_terms.first(words))
     hash = short_texts::add_term(hash, hash_of(t));
-  const auto of_text = static_cast<std::uint32_t>(hash);
-  wholes_.push_back(is_number ? short_texts::hash_of_number(of_text) : of_text);
+  wholes_.push_back(is_number ? static_cast<std::uint32_t>(hash)
+                              : short_texts::hash_of_text(hash, words, words_.text(first_terms[words - 1])));
 }
 
 void inverted_index::count_field(field_number f, std::uint32_t words) {

@@ -84,7 +84,7 @@ public:
   void add_whole_text(std::string_view term) {
     if (wholes_.size() < short_texts::texts_max)
       wholes_.push_back(
-          static_cast<std::uint32_t>(short_texts::add_term(0, short_texts::hash_of_term(term))));
+          short_texts::hash_of_text(short_texts::add_term(0, short_texts::hash_of_term(term)), 1, term));
   }
   /// `value`: the one that the facts are from; `replaced`: the one before it. See keyword_table.
   void commit(doc_id d, const std::vector<field_fact>& facts, const blob& value = {},

@@ -3,11 +3,13 @@
 // Finds documents by a whole text: those with a title, name or value that consists of certain terms and
 // nothing else.
 
+#include "base/ascii.hpp"
 #include "base/fingerprint.hpp"
 #include "search/documents/pace.hpp"
 #include "search/text/ascending_numbers.hpp"
 #include "search/text/slot_table.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -41,10 +43,14 @@ public:
     return hash ^ hash >> 32;
   }
 
-  /// A JSON number has another hash than the text of its digits, so that the text can rank higher.
-  static std::uint32_t hash_of_number(std::uint32_t of_text) { return ~of_text; }
+  /// A text that is one such term has another hash than the JSON number, so that it can rank higher.
+  static bool is_digits(std::string_view term) { return std::ranges::all_of(term, ascii::is_digit); }
+  /// Returns the hash of a text, given what add_term() has returned for the last of its words.
+  static std::uint32_t hash_of_text(std::uint64_t of_terms, std::size_t words, std::string_view last_term) {
+    return static_cast<std::uint32_t>(words == 1 && is_digits(last_term) ? ~of_terms : of_terms);
+  }
 
-  /// `hash`: the lower half of what add_term() has returned.
+  /// `hash`: that of hash_of_text(), or for a JSON number the lower half of what add_term() has returned.
   void add(const slot_table& slots, std::uint32_t hash, slot_t s);
   /// Calls use(i, slot) once for each live slot with a text of hashes[i], until it returns false for that i.
   /// The hashes ascend, and are different.

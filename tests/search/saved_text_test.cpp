@@ -356,11 +356,12 @@ TEST_F(saved_text, other_versions_of_the_libraries_and_of_the_analyzer_are_named
 TEST_F(saved_text, of_an_earlier_release_only_the_values_with_other_words_are_indexed_again) {
   set_collection({{.prefix = "shop/", .fields = {"a"}, .geo = {"at"}, .html = {"a"}}});
   live = empty();
-  for (const std::string a : {"70412358", R"("704.123.58")", R"("red<sup>2</sup>")", "1e999",
-                              R"("<b>red</b>")", R"("<ruby>a<rt>b</ruby>")", R"("c","at.lat":1,"at.lng":2)"})
+  for (const std::string a :
+       {"70412358", R"("704.123.58")", R"("red<sup>2</sup>")", "1e999", "7", R"("1984")", R"("<b>red</b>")",
+        R"("<ruby>a<rt>b</ruby>c")", R"("c","at.lat":1,"at.lng":2)"})
     put("shop/" + a, R"({"a":)" + a + "}", media_type::json);
   save();
-  EXPECT_EQ(restart(), 7u);
+  EXPECT_EQ(restart(), 9u);
   const auto file = disk.content(path);
   for (const auto& release : {std::pair{0x000U, 2U}, {0x100U, 5U}}) { // the marks of 0.4.0 and 0.5.0
     rewrite(disk, file, [&](std::string& payload) {

@@ -47,12 +47,12 @@ std::vector<whole_text> texts_of(const index_view& view, const query_node& whole
     }
     if (words < child.terms.size()) continue;
     if (child.tag != query_node::type::prefix) {
-      const auto of_text = static_cast<std::uint32_t>(hash);
-      const bool is_digits = words == 1 && std::ranges::all_of(child.terms[0], ascii::is_digit);
+      const bool is_digits = words == 1 && short_texts::is_digits(child.terms[0]);
       const bool is_code = is_digits && child.terms[0].size() >= grouped_digits_min;
-      texts.push_back({of_text, words, child.weight, is_code});
-      if (is_digits)
-        texts.push_back({short_texts::hash_of_number(of_text), words, child.weight, false, true});
+      const auto of_terms = static_cast<std::uint32_t>(hash);
+      texts.push_back({is_digits ? short_texts::hash_of_text(hash, words, child.terms[0]) : of_terms, words,
+                       child.weight, is_code});
+      if (is_digits) texts.push_back({of_terms, words, child.weight, false, true});
       continue;
     }
     const auto& completions = completions_of(child.text);
@@ -60,7 +60,8 @@ std::vector<whole_text> texts_of(const index_view& view, const query_node& whole
       if (completions.size() > few_completions && last.added_bytes > few_added_bytes) continue;
       view.pacing().spend(30);
       const auto completed = short_texts::add_term(hash, view.index().hash_of(last.term));
-      texts.push_back({static_cast<std::uint32_t>(completed), words + 1, child.weight * share_of(last)});
+      texts.push_back({short_texts::hash_of_text(completed, words + 1, view.index().words().text(last.term)),
+                       words + 1, child.weight * share_of(last)});
     }
   }
   std::sort(texts.begin(), texts.end(), view.pacing().comparing([](auto& a, auto& b) {

@@ -33,6 +33,10 @@ public:
   const pace& pacing() const { return pacing_; }
   /// As term_unions::of(), hidden slots included.
   slot_set slots_with_any(const std::string& name, std::span<const term_number> terms) const;
+  /// As term_unions::phrase_matches(), hidden slots included.
+  std::vector<found_match> phrase_matches(const phrase_terms& phrase, const phrase_finder& find) const {
+    return unions_ != nullptr ? unions_->phrase_matches(index_, phrase, find) : find();
+  }
   /// One for each word of the documents that begins so, in no particular order. Several may have the same
   /// term.
   std::vector<completion> completions_of(std::string_view beginning) const;

@@ -163,6 +163,23 @@ TEST_F(result_pages, look_further_for_groups_when_the_nearest_values_are_of_one)
   EXPECT_THAT(answer_of(engine_, r).warnings, ElementsAre(testing::HasSubstr("are not compared")));
 }
 
+TEST_F(result_pages, count_a_value_of_a_facet_once_in_a_group_of_any_kind) {
+  const std::array models{"0", "1", "1.5", "-1", "5000", "9007199254740993", "true", R"("1")"};
+  for (std::size_t i = 0; i < models.size() * 50 * 2; ++i)
+    put_json(engine_, "k" + std::to_string(i),
+             R"({"size":)" + std::to_string(i / models.size() % 50) + R"(,"model":)" +
+                 models[i % models.size()] + "}",
+             ++revision_);
+  auto r = text_ask_of("*");
+  r.distinct = "model";
+  r.facets = {{"size", 100}};
+  const auto found = answer_of(engine_, r);
+  EXPECT_EQ(found.total, models.size());
+  EXPECT_THAT(
+      found.facets.at(0).values,
+      testing::AllOf(testing::SizeIs(50), testing::Each(testing::Field(&facet_value::count, models.size()))));
+}
+
 TEST_F(result_pages, count_thousands_of_different_values) {
   std::string numbers = R"({"n":[0.5)";
   for (int i = 1; i < 20'000; ++i)

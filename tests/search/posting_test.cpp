@@ -121,6 +121,12 @@ protected:
       return true;
     });
   }
+  static std::vector<std::pair<place_t, field_number>> places_at(posting_cursor& at) {
+    std::vector<std::pair<place_t, field_number>> places;
+    each_place(at.places(), at.count(),
+               [&](place_t where, field_number f) { places.emplace_back(where, f); });
+    return places;
+  }
   void check_walk() {
     ASSERT_EQ(list_.live(), model_.size());
     posting_cursor at(list_, slots_);
@@ -128,10 +134,7 @@ protected:
       ASSERT_EQ(at.slot(), p.slot);
       ASSERT_EQ(at.count(), p.count);
       if (random_.one_in(3)) {
-        std::vector<std::pair<place_t, field_number>> places;
-        each_place(at.places(), at.count(),
-                   [&](place_t where, field_number f) { places.emplace_back(where, f); });
-        ASSERT_EQ(places, p.places);
+        ASSERT_EQ(places_at(at), p.places);
       }
       at.next();
     }
@@ -149,6 +152,7 @@ protected:
         ASSERT_EQ(at.slot(), expected == model_.end() ? no_slot : expected->slot);
         if (at.slot() == no_slot) break;
         ASSERT_EQ(at.count(), expected->count);
+        ASSERT_EQ(places_at(at), expected->places);
         at.next();
       }
     }

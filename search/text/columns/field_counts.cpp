@@ -90,6 +90,34 @@ private:
   std::vector<counted_key> keys_;
 };
 
+/// Returns the value if it is a whole number below `end`, and otherwise `end`.
+std::uint32_t small_number(double number, std::uint32_t end) {
+  if (!(number >= 0 && number < end)) return end;
+  const auto whole = static_cast<std::uint32_t>(number);
+  return key_of_fact(static_cast<double>(whole)) == key_of_fact(number) ? whole : end;
+}
+std::uint32_t small_number(std::uint32_t keyword, std::uint32_t end) {
+  return std::min(keyword, end);
+}
+std::uint32_t small_number(std::uint8_t boolean, std::uint32_t end) {
+  return std::min<std::uint32_t>(boolean, end);
+}
+std::uint32_t small_number(json_number /*large*/, std::uint32_t end) {
+  return end;
+}
+
+/// Returns a vector of zeros. Many megabytes take a while, so it can be interrupted.
+std::vector<std::uint32_t> zeros(std::size_t count, const pace& pacing) {
+  constexpr std::size_t step = 16'384;
+  std::vector<std::uint32_t> all;
+  all.reserve(count);
+  while (all.size() < count) {
+    pacing.spend(step);
+    all.resize(std::min(count, all.size() + step));
+  }
+  return all;
+}
+
 /// Calls use(key, count) for each different value.
 template <class T, class Use>
 void count_values(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
@@ -105,11 +133,18 @@ void count_values(const column_of<T>& column, const slot_table& table, pace paci
   if (groups == nullptr) {
     each_among(column, table, pacing, among, 30, [&](slot_t, T v) { ++counts[number_of(v)]; });
   } else {
-    key_numbers pairs{pacing};
+    // Most facets have few values. A bit tells whether a group has had one of the first 32.
+    auto seen = zeros(groups->count() + 1, pacing);
+    key_numbers further_pairs{pacing};
     each_among(column, table, pacing, among, 100, [&](slot_t s, T v) {
       const auto number = number_of(v);
-      const auto known = pairs.size();
-      if (pairs.of({groups->of(s), number}) == known) ++counts[number];
+      if (auto& bits = seen[groups->of(s)]; number < 32) {
+        counts[number] += ~bits >> number & 1;
+        bits |= 1U << number;
+      } else if (const auto known = further_pairs.size();
+                 further_pairs.of({groups->of(s), number}) == known) {
+        ++counts[number];
+      }
     });
   }
   for (std::uint32_t number = 0; number < values.size(); ++number)
@@ -153,15 +188,25 @@ private:
 
 slot_groups::slot_groups(const inverted_index& index, pace pacing, std::string_view field,
                          const slot_set& among)
-    : groups_(index.slots().end()) {
+    : groups_(zeros(index.slots().end(), pacing)) {
   const auto& table = index.slots();
+  const auto members = static_cast<std::uint32_t>(among.count());
+  auto without_value = members;
   const auto group = [&]<class T>(const column_of<T>& column) {
     if (column.slots.empty()) return;
-    key_numbers values{pacing};
+    // Ids and the numbers of keywords are mostly small, and an array is many times faster than a hash table.
+    auto by_value = zeros(members, pacing);
+    key_numbers other_values{pacing};
     each_among(column, table, pacing, among, 50, [&](slot_t s, T v) {
-      if (groups_[s] == 0) groups_[s] = count_ + 1 + values.of(key_of_fact(v));
+      if (groups_[s] != 0) return;
+      --without_value;
+      std::size_t at = small_number(v, members);
+      if (at == members) at += other_values.of(key_of_fact(v));
+      if (at == by_value.size()) by_value.push_back(0);
+      auto& known = by_value[at];
+      count_ += known == 0 ? 1 : 0;
+      groups_[s] = known = known == 0 ? count_ : known;
     });
-    count_ += values.size();
   };
   if (const auto c = index.columns().find(index.fields().find(field))) {
     group(c->numbers);
@@ -169,6 +214,7 @@ slot_groups::slot_groups(const inverted_index& index, pace pacing, std::string_v
     group(c->booleans);
     group(c->keywords);
   }
+  if (without_value == 0) return;
   among.each([&](slot_t s) {
     pacing.spend(2);
     if (groups_[s] == 0) groups_[s] = ++count_;

@@ -4,6 +4,7 @@
 // ascending order and knows what it adds to the score of the current one. Scores are summed in the order of
 // the query, so a document's score does not depend on how it was found.
 
+#include "search/text/index_view.hpp"
 #include "search/text/matching/bm25.hpp"
 #include "search/text/postings/posting_cursor.hpp"
 #include "search/text/slot_set.hpp"
@@ -19,7 +20,7 @@ namespace troupe::search {
 /// Bounds are summed in another order than scores, and may be smaller by this share.
 inline constexpr double rounding = 1e-9;
 /// To visit a match takes as long as to insert so many slots into a set.
-inline constexpr std::uint64_t visit_cost = 8;
+inline constexpr std::uint64_t visit_cost = 16;
 
 class match_cursor {
 public:
@@ -44,6 +45,8 @@ public:
   /// Inserts the slots of all matches, wherever the cursor is, and possibly of deleted documents. Returns
   /// false where that would take as long as visiting them; the set then has some of them.
   virtual bool insert_all(slot_set& /*into*/) const { return false; }
+  /// Estimates how long insert_all() takes, as a number of slots that are inserted.
+  virtual std::uint64_t insertion_cost() const { return cost(); }
 
   /// An upper bound of what add_score() adds for any match.
   virtual double bound_of_all() const { return 0; }
@@ -68,18 +71,6 @@ struct leaf_label {
   std::string field;
 };
 
-/// Matches of one term in any field, read from the packed postings. Skips whole blocks in which no posting
-/// can reach the minimum score (Ding and Suel, "Faster top-k document retrieval using block-max indexes",
-/// SIGIR 2011).
-cursor_ptr word_matches(const posting_list& list, const slot_table& slots, pace pacing, double idf,
-                        const bm25& rank, leaf_label label);
-
-/// A match that was computed before the cursor is used.
-struct found_match {
-  slot_t slot = 0;
-  std::uint32_t frequency : 30 = 0; ///< occurrences by the weights of their fields, in 1 / frequency_unit
-  std::uint32_t distance : 2 = 0;   ///< edit distance between a fuzzy match and the word in the query
-};
 /// The scores of fuzzy matches by their edit distance, as shares of the largest possible one. They do not
 /// overlap, so an exact match in a long text ranks above a misspelt one in a short text.
 struct score_range {
@@ -87,15 +78,18 @@ struct score_range {
   double most = 1;
 };
 inline constexpr score_range fuzzy_scores[] = {{0.5, 1}, {0.25, 0.5}, {0, 0.25}};
-inline constexpr std::uint32_t found_frequency_max = (1U << 30) - 1;
-inline constexpr double frequency_unit = 64;
+
+/// Matches of one term in any field, read from the packed postings. Skips whole blocks in which no posting
+/// can reach the minimum score (Ding and Suel, "Faster top-k document retrieval using block-max indexes",
+/// SIGIR 2011). The view must outlive the cursor.
+cursor_ptr word_matches(const index_view& view, term_number term, double idf, const bm25& rank,
+                        leaf_label label, score_range range = {});
 
 /// Cursor over matches in ascending order of slots. Used for phrases, prefixes and fuzzy words, whose idf is
 /// known only after all matches have been counted.
 /// `length_of`: the words of a document that count, for `rank`.
-cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t documents,
-                          std::function<double(slot_t)> length_of, const bm25& rank, leaf_label label,
-                          bool fuzzy = false);
+cursor_ptr listed_matches(std::vector<found_match> found, double idf, std::function<double(slot_t)> length_of,
+                          const bm25& rank, leaf_label label, bool fuzzy = false);
 
 /// Cursor over a set, without scores.
 cursor_ptr set_matches(slot_set set);
@@ -122,8 +116,10 @@ cursor_ptr make_conjunction(std::vector<cursor_ptr> wanted, std::vector<cursor_p
                             std::vector<cursor_ptr> unscored);
 /// Disjunction: matches any of the children, scored in the order of the query.
 cursor_ptr make_disjunction(std::vector<cursor_ptr> children);
-/// The same, but each child that matches counts. `all_first`: what all children match scores more than
-/// anything else can. `guessed`, for each child: what only such children match scores less than anything
+/// A disjunction of children of which at most one matches any document.
+cursor_ptr make_alternatives(std::vector<cursor_ptr> children);
+/// A disjunction in which each child that matches counts. `all_first`: what all children match scores more
+/// than anything else can. `guessed`, for each child: what only such children match scores less than anything
 /// else.
 cursor_ptr make_ranked_disjunction(std::vector<cursor_ptr> children, bool all_first,
                                    std::vector<bool> guessed);

@@ -10,6 +10,8 @@ namespace {
 
 /// With more matches than one in so many slots, an array over all slots is faster than sorting.
 constexpr std::uint64_t dense_share = 64;
+/// A term of a phrase is frequent if one in so many documents has it.
+constexpr std::uint64_t frequent_share = 8;
 
 void join(found_match& into, const found_match& more) {
   if (into.frequency == 0 || more.distance < into.distance)
@@ -51,43 +53,32 @@ struct phrase_term {
   posting_cursor at;
   std::uint32_t live;
   std::vector<std::uint32_t> offsets; ///< from the phrase's first position
-  std::vector<place_t> places;        ///< in the current document
 };
 
-/// Counts the occurrences of the phrase in the current document; `starts` is scratch space.
-std::uint32_t count_phrases(std::vector<phrase_term>& terms, const field_choice& fields,
-                            std::vector<place_t>& starts) {
-  bool first = true;
-  for (auto& t : terms) {
-    t.places.clear();
-    each_place(t.at.places(), t.at.count(), [&](place_t p, field_number f) {
-      if (fields.everywhere() || fields.has(f)) t.places.push_back(p);
-    });
-    for (auto offset : t.offsets) {
+/// Keeps those of the places at which the phrase may start that have this term in the current document. The
+/// first term makes the list. Returns whether any are left.
+bool narrow_starts(phrase_term& t, const field_choice& fields, bool first, std::vector<place_t>& starts) {
+  if (first) starts.clear();
+  const auto* places = t.at.places();
+  for (const auto offset : t.offsets) {
+    std::size_t next = 0;
+    std::size_t kept = 0;
+    each_place(places, t.at.count(), [&](place_t p, field_number f) {
       // A phrase cannot begin before the start of its text part.
-      auto start_of = [&](place_t p) { return p - offset; };
-      auto possible = [&](place_t p) { return (p & UINT32_MAX) >= offset; };
-      if (first) {
-        starts.clear();
-        for (auto p : t.places)
-          if (possible(p)) starts.push_back(start_of(p));
-        first = false;
-      } else {
-        std::size_t from = 0;
-        std::erase_if(starts, [&](place_t s) {
-          while (from < t.places.size() && t.places[from] < s + offset)
-            ++from;
-          return from == t.places.size() || t.places[from] != s + offset;
-        });
-      }
-      if (starts.empty()) return 0;
-    }
+      if ((p & UINT32_MAX) < offset || !(fields.everywhere() || fields.has(f))) return;
+      if (first) return starts.push_back(p - offset);
+      while (next < starts.size() && starts[next] < p - offset)
+        ++next;
+      if (next < starts.size() && starts[next] == p - offset) starts[kept++] = starts[next++];
+    });
+    if (!std::exchange(first, false)) starts.resize(kept);
+    if (starts.empty()) return false;
   }
-  return static_cast<std::uint32_t>(starts.size());
+  return true;
 }
 
 /// Advances all cursors to the first slot at or after target that contains every term.
-slot_t align(std::vector<phrase_term>& terms, slot_t target) {
+slot_t align(std::span<phrase_term> terms, slot_t target) {
   for (std::size_t standing = 0; standing < terms.size();) {
     auto& at = terms[standing].at;
     at.seek(target);
@@ -100,6 +91,37 @@ slot_t align(std::vector<phrase_term>& terms, slot_t target) {
     }
   }
   return target;
+}
+
+std::vector<found_match> read_phrase(const index_view& view, const phrase_terms& wanted,
+                                     const field_choice& fields) {
+  const auto& index = view.index();
+  std::vector<phrase_term> parts;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    if (i == 0 || wanted[i].first != wanted[i - 1].first) {
+      auto& list = index.postings(wanted[i].first);
+      parts.push_back({posting_cursor(list, index.slots(), view.pacing()), list.live(), {}});
+    }
+    parts.back().offsets.push_back(wanted[i].second);
+  }
+  std::stable_sort(parts.begin(), parts.end(), [](auto& a, auto& b) { return a.live < b.live; });
+  // A frequent term rules out few documents, so it is only sought where the others stand in their places.
+  auto rare = std::min<std::size_t>(2, parts.size());
+  while (rare < parts.size() && parts[rare].live < index.slots().documents() / frequent_share)
+    ++rare;
+  const auto aligned = std::span{parts}.first(rare);
+  std::vector<found_match> found;
+  std::vector<place_t> starts;
+  for (auto s = align(aligned, 0); s != no_slot; s = align(aligned, s + 1)) {
+    const bool occurs = std::ranges::all_of(parts, [&](phrase_term& t) {
+      t.at.seek(s);
+      view.pacing().spend(20 * t.offsets.size());
+      return t.at.slot() == s && narrow_starts(t, fields, &t == &parts.front(), starts);
+    });
+    if (occurs)
+      found.push_back({s, as_frequency(static_cast<double>(starts.size())) & found_frequency_max, 0});
+  }
+  return found;
 }
 
 } // namespace
@@ -186,32 +208,16 @@ std::vector<found_match> find_any(const index_view& view, std::span<const expans
 
 std::vector<found_match> find_phrase(const index_view& view, std::span<const std::string> terms,
                                      std::span<const std::uint32_t> positions, const field_choice& fields) {
-  const auto& index = view.index();
-  std::vector<found_match> found;
-  if (fields.nowhere() || terms.empty() || terms.size() != positions.size()) return found;
-  std::vector<std::pair<term_number, std::uint32_t>> wanted;
+  if (fields.nowhere() || terms.empty() || terms.size() != positions.size()) return {};
+  phrase_terms wanted;
   for (std::size_t i = 0; i < terms.size(); ++i) {
-    const auto id = index.find_term(terms[i]);
-    if (id == no_term || positions[i] < positions[0]) return found;
+    const auto id = view.index().find_term(terms[i]);
+    if (id == no_term || positions[i] < positions[0]) return {};
     wanted.emplace_back(id, positions[i] - positions[0]);
   }
   std::sort(wanted.begin(), wanted.end());
-  std::vector<phrase_term> parts;
-  for (std::size_t i = 0; i < wanted.size(); ++i) {
-    if (i == 0 || wanted[i].first != wanted[i - 1].first) {
-      auto& list = index.postings(wanted[i].first);
-      parts.push_back({posting_cursor(list, index.slots(), view.pacing()), list.live(), {}, {}});
-    }
-    parts.back().offsets.push_back(wanted[i].second);
-  }
-  std::stable_sort(parts.begin(), parts.end(), [](auto& a, auto& b) { return a.live < b.live; });
-  std::vector<place_t> starts;
-  for (auto s = align(parts, 0); s != no_slot; s = align(parts, s + 1)) {
-    view.pacing().spend(30 * wanted.size());
-    if (const auto n = count_phrases(parts, fields, starts); n > 0)
-      found.push_back({s, as_frequency(n) & found_frequency_max, 0});
-  }
-  return found;
+  const auto find = [&] { return read_phrase(view, wanted, fields); };
+  return fields.everywhere() ? view.phrase_matches(wanted, find) : find();
 }
 
 } // namespace troupe::search

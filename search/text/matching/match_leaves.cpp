@@ -9,12 +9,23 @@ namespace troupe::search {
 
 namespace {
 
+/// The slots of a term that one in so many documents has are kept as a set, for counting matches.
+constexpr std::uint64_t kept_term_share = 8;
+constexpr std::uint64_t kept_term_documents_min = 4'096;
+
+/// Maps a score of BM25 into a range of the largest possible one.
+double score_within(score_range range, double idf, const bm25& rank, double score) {
+  return range.least * idf * (rank.k1 + 1) + (range.most - range.least) * score;
+}
+
 class word_cursor final : public match_cursor {
 public:
-  word_cursor(const posting_list& list, const slot_table& slots, pace pacing, double idf, const bm25& rank,
-              leaf_label label)
-      : at_(list, slots, pacing), list_(list), slots_(slots), pacing_(pacing), rank_(rank),
-        label_(std::move(label)), live_(list.live()), idf_(idf), block_bound_(rank.bound(idf_)) {
+  word_cursor(const index_view& view, term_number term, double idf, const bm25& rank, leaf_label label,
+              score_range range)
+      : view_(view), term_(term), list_(view.index().postings(term)), slots_(view.index().slots()),
+        at_(list_, slots_, view.pacing()), rank_(rank), label_(std::move(label)), range_(range), idf_(idf),
+        block_bound_(rank.bound(idf_)) {
+    too_long_.fill(UINT32_MAX);
     slot_ = at_.slot();
   }
 
@@ -28,31 +39,38 @@ public:
   }
   void next_competitive(double min_score, slot_t until) override {
     const auto wanted = [&](const posting_block& b) {
-      return b.last(slots_) >= until || rank_.bound(idf_, b.bounds()) >= min_score;
+      view_.pacing().spend(10);
+      return b.last(slots_) >= until || bound_of(b) >= min_score;
     };
-    at_.next();
-    if (auto* b = at_.block(); b != nullptr && bound() < min_score) {
-      if (b->last(slots_) >= until)
-        at_.seek(until);
-      else
-        at_.next_block(wanted);
+    for (at_.next(); at_.slot() < until;) {
+      if (const auto* b = at_.block(); b != nullptr && bound() < min_score) {
+        if (b->last(slots_) >= until)
+          at_.seek(until);
+        else
+          at_.next_block(wanted);
+      } else if (reaches(min_score)) {
+        break;
+      } else {
+        at_.next();
+      }
     }
     slot_ = at_.slot();
   }
-  std::uint64_t cost() const override { return live_; }
-  std::optional<std::uint64_t> size() const override { return live_; }
+  std::uint64_t cost() const override { return list_.live(); }
+  std::optional<std::uint64_t> size() const override { return list_.live(); }
   bool insert_all(slot_set& into) const override {
-    list_.insert_slots(slots_, pacing_, into);
+    if (is_kept())
+      into.unite(view_.slots_with_any('=' + std::to_string(term_), {&term_, 1}));
+    else
+      list_.insert_slots(slots_, view_.pacing(), into);
     return true;
   }
+  std::uint64_t insertion_cost() const override { return is_kept() ? slots_.end() / 64 : cost(); }
   double bound_of_all() const override { return rank_.bound(idf_); }
 
-  void add_score(double& sum) override { sum += rank_.score(idf_, at_.count(), slots_.length(slot_)); }
+  void add_score(double& sum) override { sum += score(at_.count(), slots_.length(slot_)); }
   double bound() override {
-    if (at_.entered_block()) {
-      auto* b = at_.block();
-      block_bound_ = b != nullptr ? rank_.bound(idf_, b->bounds()) : rank_.bound(idf_);
-    }
+    if (at_.entered_block()) block_bound_ = at_.block() != nullptr ? bound_of(*at_.block()) : bound_of_all();
     return block_bound_;
   }
   slot_t bound_end() const override {
@@ -61,28 +79,48 @@ public:
   }
   void explain(std::vector<score_addend>& out) override {
     const double count = at_.count(), length = slots_.length(slot_);
-    out.push_back({label_.term, label_.field, idf_, count, length, rank_.average_length, 1,
-                   rank_.score(idf_, count, length)});
+    out.push_back({label_.term, label_.field, idf_, count, length, rank_.average_length,
+                   range_.most - range_.least, score(count, length)});
   }
 
 private:
-  posting_cursor at_;
+  bool is_kept() const { return cost() >= std::max(slots_.end() / kept_term_share, kept_term_documents_min); }
+  double score(double count, double length) const {
+    return score_within(range_, idf_, rank_, rank_.score(idf_, count, length));
+  }
+  double bound_of(const posting_block& b) const {
+    return score_within(range_, idf_, rank_, rank_.bound(idf_, b.bounds()));
+  }
+  /// Whether the current posting has this score. Most postings are ruled out by their length alone.
+  bool reaches(double min_score) {
+    const auto count = at_.count();
+    const auto length = slots_.length(at_.slot());
+    if (count < too_long_.size() && length >= too_long_[count]) return false;
+    if (score(count, length) >= min_score) return true;
+    if (count < too_long_.size()) too_long_[count] = length;
+    return false;
+  }
+
+  const index_view& view_;
+  term_number term_;
   const posting_list& list_;
   const slot_table& slots_;
-  pace pacing_;
+  posting_cursor at_;
   bm25 rank_;
   leaf_label label_;
-  std::uint64_t live_;
+  score_range range_;
   double idf_;
   double block_bound_;
+  /// For each number of occurrences, a length at which a document has failed to reach the minimum score.
+  std::array<std::uint32_t, 8> too_long_{};
 };
 
 class match_list_cursor final : public match_cursor {
 public:
-  match_list_cursor(std::vector<found_match> found, std::uint64_t documents,
-                    std::function<double(slot_t)> length_of, const bm25& rank, leaf_label label, bool fuzzy)
+  match_list_cursor(std::vector<found_match> found, double idf, std::function<double(slot_t)> length_of,
+                    const bm25& rank, leaf_label label, bool fuzzy)
       : found_(std::move(found)), length_of_(std::move(length_of)), rank_(rank), label_(std::move(label)),
-        fuzzy_(fuzzy), idf_(bm25::idf(documents, found_.size())) {
+        fuzzy_(fuzzy), idf_(idf) {
     update_slot();
   }
 
@@ -134,9 +172,8 @@ private:
   }
   double score() const {
     auto& f = found_[at_];
-    const auto range = range_of(f);
-    return range.least * idf_ * (rank_.k1 + 1) +
-           (range.most - range.least) * rank_.score(idf_, f.frequency / frequency_unit, length_of_(slot_));
+    return score_within(range_of(f), idf_, rank_,
+                        rank_.score(idf_, f.frequency / frequency_unit, length_of_(slot_)));
   }
 
   std::vector<found_match> found_;
@@ -292,15 +329,14 @@ private:
 
 } // namespace
 
-cursor_ptr word_matches(const posting_list& list, const slot_table& slots, pace pacing, double idf,
-                        const bm25& rank, leaf_label label) {
-  return std::make_unique<word_cursor>(list, slots, pacing, idf, rank, std::move(label));
+cursor_ptr word_matches(const index_view& view, term_number term, double idf, const bm25& rank,
+                        leaf_label label, score_range range) {
+  return std::make_unique<word_cursor>(view, term, idf, rank, std::move(label), range);
 }
 
-cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t documents,
-                          std::function<double(slot_t)> length_of, const bm25& rank, leaf_label label,
-                          bool fuzzy) {
-  return std::make_unique<match_list_cursor>(std::move(found), documents, std::move(length_of), rank,
+cursor_ptr listed_matches(std::vector<found_match> found, double idf, std::function<double(slot_t)> length_of,
+                          const bm25& rank, leaf_label label, bool fuzzy) {
+  return std::make_unique<match_list_cursor>(std::move(found), idf, std::move(length_of), rank,
                                              std::move(label), fuzzy);
 }
 

@@ -53,10 +53,7 @@ public:
   }
   std::uint64_t cost() const override { return walked_.front()->cost(); }
   bool insert_all(slot_set& into) const override {
-    std::uint64_t postings = 0;
-    for (auto* c : walked_)
-      postings += c->cost();
-    if (!unwanted_.empty() || postings / visit_cost > cost()) return false;
+    if (!unwanted_.empty() || insertion_cost() / visit_cost > cost()) return false;
     slot_set all(into.end());
     for (auto* c : walked_) {
       slot_set one(into.end());
@@ -68,6 +65,12 @@ public:
     }
     into.unite(all);
     return true;
+  }
+  std::uint64_t insertion_cost() const override {
+    std::uint64_t sum = 0;
+    for (auto* c : walked_)
+      sum += c->insertion_cost();
+    return sum;
   }
   double bound_of_all() const override { return sum_of_bounds(wanted_); }
 
@@ -153,10 +156,9 @@ protected:
   std::vector<cursor_ptr> children_;
 };
 
-class disjunction_cursor : public scored_children_cursor {
+class union_cursor : public scored_children_cursor {
 public:
-  explicit disjunction_cursor(std::vector<cursor_ptr> children)
-      : scored_children_cursor(std::move(children)) {
+  explicit union_cursor(std::vector<cursor_ptr> children) : scored_children_cursor(std::move(children)) {
     update_slot();
   }
 
@@ -180,6 +182,12 @@ public:
   bool insert_all(slot_set& into) const override {
     return std::ranges::all_of(children_, [&](auto& c) { return c->insert_all(into); });
   }
+  std::uint64_t insertion_cost() const override {
+    std::uint64_t sum = 0;
+    for (auto& c : children_)
+      sum += c->insertion_cost();
+    return sum;
+  }
 
 protected:
   void update_slot() {
@@ -189,22 +197,43 @@ protected:
   }
 };
 
-/// A disjunction in which it matters how many children match. BM25 gives a word in a long text a score near
-/// 0, so a short text with one of the words would rank above a long text with several of them.
-///
+class alternatives_cursor final : public union_cursor {
+public:
+  using union_cursor::union_cursor;
+
+  void next_competitive(double min_score, slot_t until) override {
+    // Another call may have an earlier `until`, so no child skips beyond the next match of another.
+    for (auto& c : children_)
+      if (c->slot() != slot_) until = std::min(until, c->slot());
+    for (auto& c : children_)
+      if (c->slot() == slot_) c->next_competitive(min_score, until);
+    update_slot();
+  }
+  std::optional<std::uint64_t> size() const override {
+    const bool is_known = std::ranges::all_of(children_, [](auto& c) { return c->size() == c->cost(); });
+    return is_known ? std::optional{cost()} : std::nullopt;
+  }
+  double bound_of_all() const override {
+    double most = 0;
+    for (auto& c : children_)
+      most = std::max(most, c->bound_of_all());
+    return most;
+  }
+};
+
 /// Matches that only have children of low scores are not visited once better ones are known (MaxScore; Turtle
 /// and Flood, "Query evaluation: strategies and optimizations", 1995).
-class ranked_disjunction_cursor final : public disjunction_cursor {
+class disjunction_cursor : public union_cursor {
 public:
-  ranked_disjunction_cursor(std::vector<cursor_ptr> children, bool all_first, std::vector<bool> guessed)
-      : disjunction_cursor(std::move(children)), guessed_(std::move(guessed)),
-        most_(disjunction_cursor::bound_of_all()), all_bonus_(all_first ? most_ * (1 + presence_share) : 0) {
-    for (auto& c : children_) {
-      presence_.push_back(presence_share * c->bound_of_all());
-      by_bound_.push_back({c.get(), presence_.back(), c->bound_of_all() + presence_.back()});
-    }
+  /// Each child adds `presence_share` of its largest score wherever it matches. `all_first`: a match of all
+  /// children may have any score.
+  explicit disjunction_cursor(std::vector<cursor_ptr> children, double presence_share = 0,
+                              bool all_first = false)
+      : union_cursor(std::move(children)), all_first_(all_first) {
+    for (auto& c : children_)
+      by_bound_.push_back(
+          {c.get(), presence_share * c->bound_of_all(), (1 + presence_share) * c->bound_of_all()});
     std::ranges::stable_sort(by_bound_, {}, &ranked_child::most);
-    guessed_share_ = share_of_guesses();
   }
 
   void next_competitive(double min_score, slot_t until) override {
@@ -213,11 +242,15 @@ public:
       optional_most_ += by_bound_[optional_++].most;
     const auto optional = std::span(by_bound_).first(optional_);
     const auto essential = std::span(by_bound_).subspan(optional_);
+    const auto& leader = essential.front();
+    const bool leader_skips = essential.size() == 1 && !all_first_;
     for (;;) {
+      if (leader_skips && leader.cursor->slot() == slot_)
+        leader.cursor->next_competitive(min_score - optional_most_ - leader.presence, until);
       const auto target = slot_ + 1;
       slot_ = no_slot;
       for (auto& c : essential) {
-        c.cursor->seek(target);
+        if (c.cursor->slot() < target) c.cursor->next();
         slot_ = std::min(slot_, c.cursor->slot());
       }
       if (slot_ >= until) {
@@ -229,6 +262,52 @@ public:
       }
       if (reaches(min_score, optional, essential)) return;
     }
+  }
+
+private:
+  struct ranked_child {
+    match_cursor* cursor;
+    double presence; ///< that it adds wherever it matches
+    double most;     ///< that it adds, with its presence
+  };
+
+  /// Whether the current slot may have this score. Only then is each child at this slot or at a later one.
+  bool reaches(double min_score, std::span<ranked_child> optional, std::span<ranked_child> essential) {
+    double most = optional_most_;
+    bool all = all_first_;
+    const auto add = [&](const ranked_child& c) {
+      if (c.cursor->slot() == slot_)
+        c.cursor->add_score(most += c.presence);
+      else
+        all = false;
+    };
+    std::ranges::for_each(essential, add);
+    for (auto i = optional.size(); i > 0; --i) {
+      if (!all && most < min_score) return false;
+      optional[i - 1].cursor->seek(slot_);
+      most -= optional[i - 1].most;
+      add(optional[i - 1]);
+    }
+    return all || most >= min_score;
+  }
+
+  bool all_first_;
+  std::vector<ranked_child> by_bound_;
+  /// So many children, the first of `by_bound_`, do not reach the minimum score together.
+  std::size_t optional_ = 0;
+  double optional_most_ = 0; ///< that they add to a match at most
+};
+
+/// A disjunction in which it matters how many children match. BM25 gives a word in a long text a score near
+/// 0, so a short text with one of the words would rank above a long text with several of them.
+class ranked_disjunction_cursor final : public disjunction_cursor {
+public:
+  ranked_disjunction_cursor(std::vector<cursor_ptr> children, bool all_first, std::vector<bool> guessed)
+      : disjunction_cursor(std::move(children), presence_share, all_first), guessed_(std::move(guessed)),
+        most_(disjunction_cursor::bound_of_all()), all_bonus_(all_first ? most_ * (1 + presence_share) : 0) {
+    for (auto& c : children_)
+      presence_.push_back(presence_share * c->bound_of_all());
+    guessed_share_ = share_of_guesses();
   }
 
   double bound_of_all() const override { return most_ * (1 + presence_share) + all_bonus_; }
@@ -255,33 +334,6 @@ private:
   /// Zhai, "Lower-bounding term frequency normalization", CIKM 2011), but smaller.
   static constexpr double presence_share = 0.1;
 
-  struct ranked_child {
-    match_cursor* cursor;
-    double presence; ///< that it adds wherever it matches
-    double most;     ///< that it adds, with its presence
-  };
-
-  /// Whether the current slot may have this score. Only then is each child at this slot or at a later one.
-  bool reaches(double min_score, std::span<ranked_child> optional, std::span<ranked_child> essential) {
-    double most = optional_most_;
-    bool all = all_bonus_ > 0;
-    for (auto& c : essential)
-      if (c.cursor->slot() == slot_)
-        most += c.cursor->bound() + c.presence;
-      else
-        all = false;
-    for (auto i = optional.size(); i > 0; --i) {
-      if (!all && most < min_score) return false;
-      auto& c = optional[i - 1];
-      c.cursor->seek(slot_);
-      most -= c.most;
-      if (c.cursor->slot() == slot_)
-        most += c.cursor->bound() + c.presence;
-      else
-        all = false;
-    }
-    return all || most >= min_score;
-  }
   /// The factor by which all guessed children together score less than the presence of any other one.
   double share_of_guesses() const {
     double guesses = 0;
@@ -315,10 +367,6 @@ private:
   double most_;                  ///< that the children can score together
   double all_bonus_;             ///< of a match of all children
   std::vector<double> presence_; ///< that each child adds wherever it matches
-  std::vector<ranked_child> by_bound_;
-  /// So many children, the first of `by_bound_`, do not reach the minimum score together.
-  std::size_t optional_ = 0;
-  double optional_most_ = 0; ///< that they add to a match at most
 };
 
 class preference_cursor final : public scored_children_cursor {
@@ -351,6 +399,7 @@ public:
   std::uint64_t cost() const override { return children_.front()->cost(); }
   std::optional<std::uint64_t> size() const override { return children_.front()->size(); }
   bool insert_all(slot_set& into) const override { return children_.front()->insert_all(into); }
+  std::uint64_t insertion_cost() const override { return children_.front()->insertion_cost(); }
 
 private:
   void update_slot() {
@@ -379,6 +428,10 @@ cursor_ptr make_ranked_disjunction(std::vector<cursor_ptr> children, bool all_fi
 cursor_ptr make_disjunction(std::vector<cursor_ptr> children) {
   if (children.size() == 1) return std::move(children.front());
   return std::make_unique<disjunction_cursor>(std::move(children));
+}
+
+cursor_ptr make_alternatives(std::vector<cursor_ptr> children) {
+  return std::make_unique<alternatives_cursor>(std::move(children));
 }
 
 cursor_ptr make_preference(std::vector<cursor_ptr> children) {

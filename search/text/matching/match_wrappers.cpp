@@ -31,6 +31,7 @@ public:
   std::uint64_t cost() const override { return matches_->cost(); }
   std::optional<std::uint64_t> size() const override { return matches_->size(); }
   bool insert_all(slot_set& into) const override { return matches_->insert_all(into); }
+  std::uint64_t insertion_cost() const override { return matches_->insertion_cost(); }
   double bound_of_all() const override { return factor_ * matches_->bound_of_all(); }
 
   void add_score(double& sum) override {
@@ -101,7 +102,7 @@ public:
   }
   std::uint64_t cost() const override { return std::min(all_->cost(), count_); }
   bool insert_all(slot_set& into) const override {
-    if (all_->cost() / visit_cost > count_) return false;
+    if (all_->insertion_cost() / visit_cost > count_) return false;
     slot_set found(into.end());
     if (!all_->insert_all(found)) return false;
     found.intersect(to_);

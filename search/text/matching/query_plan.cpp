@@ -170,6 +170,7 @@ private:
   /// Scored as if each of them were as rare as all together, so that a rare synonym does not rank above the
   /// word that was typed.
   cursor_ptr synonyms(const query_node& n) {
+    const auto streamed = streamed_term(n);
     std::vector<expansion> words;
     std::vector<std::vector<found_match>> lists; // of documents in several lists the first match counts
     std::string names;
@@ -180,7 +181,7 @@ private:
         lists.push_back(find_phrase(view_, child, choice(child)));
         for (auto& match : lists.back())
           match.distance = is_typed ? 0 : 1;
-      } else {
+      } else if (!is_typed || streamed == no_term) {
         for (const auto id : terms_of_part(view_, child))
           words.push_back({id, is_typed ? 0U : 1U});
       }
@@ -194,7 +195,26 @@ private:
                              &found_match::slot);
       found = std::move(all);
     }
-    return listed(std::move(found), n, std::move(names));
+    if (streamed == no_term) return listed(std::move(found), n, std::move(names));
+    posting_cursor typed{index_.postings(streamed), index_.slots(), view_.pacing()};
+    std::erase_if(found, [&](const found_match& other) {
+      typed.seek(other.slot);
+      return typed.slot() == other.slot;
+    });
+    const auto count = index_.postings(streamed).live() + found.size();
+    const auto idf = bm25::idf(view_.documents(), count);
+    std::vector<cursor_ptr> both;
+    both.push_back(word_matches(view_, streamed, idf, rank_, {names, label_of(n)}, fuzzy_scores[0]));
+    both.push_back(scored(std::move(found), idf, n, std::move(names)));
+    return within_limit(make_alternatives(std::move(both)));
+  }
+  /// Returns the term of the typed word among synonyms if its matches need not be listed, but can be read
+  /// from its postings. Otherwise returns no_term.
+  term_number streamed_term(const query_node& n) const {
+    const auto& typed = n.children.front();
+    if (typed.tag != type::word || view_.visible() || !choice(n).everywhere()) return no_term;
+    const auto terms = terms_of_part(view_, typed);
+    return terms.size() == 1 ? terms.front() : no_term;
   }
 
   cursor_ptr any_term_of(const query_node& n, std::string name) {
@@ -212,8 +232,7 @@ private:
     const auto fields = choice(n);
     if (fields.everywhere()) {
       const auto idf = bm25::idf(view_.documents(), view_.documents_with_term(id));
-      return word_matches(index_.postings(id), index_.slots(), view_.pacing(), idf, rank_,
-                          {n.text, label_of(n)});
+      return word_matches(view_, id, idf, rank_, {n.text, label_of(n)});
     }
     const expansion one{id, 0};
     return listed(find_any(view_, {&one, 1}, fields), n, n.text);
@@ -238,20 +257,28 @@ private:
   cursor_ptr listed(std::vector<found_match> found, const query_node& n, std::string name) {
     view_.pacing().spend(found.size() * 4);
     if (view_.visible()) std::erase_if(found, [this](auto& match) { return view_.hides(match.slot); });
-    if (found.size() <= listed_max - listed_) {
-      listed_ += found.size();
-      auto fields = choice(n);
-      auto rank = rank_;
-      if (!fields.everywhere()) rank.average_length = fields.average_length(view_);
-      auto length_of = [this_index = &index_, fields = std::move(fields)](slot_t s) {
-        return fields.length(*this_index, s);
-      };
-      return listed_matches(std::move(found), view_.documents(), std::move(length_of), rank,
-                            {std::move(name), label_of(n)}, n.tag == type::fuzzy || n.tag == type::synonyms);
+    const auto idf = bm25::idf(view_.documents(), found.size());
+    return within_limit(scored(std::move(found), idf, n, std::move(name)));
+  }
+  cursor_ptr scored(std::vector<found_match> found, double idf, const query_node& n, std::string name) {
+    auto fields = choice(n);
+    auto rank = rank_;
+    if (!fields.everywhere()) rank.average_length = fields.average_length(view_);
+    auto length_of = [this_index = &index_, fields = std::move(fields)](slot_t s) {
+      return fields.length(*this_index, s);
+    };
+    return listed_matches(std::move(found), idf, std::move(length_of), rank, {std::move(name), label_of(n)},
+                          n.tag == type::fuzzy || n.tag == type::synonyms);
+  }
+  /// Beyond listed_max, matches are kept as a set, without their scores.
+  cursor_ptr within_limit(cursor_ptr matches) {
+    if (matches->cost() <= listed_max - listed_) {
+      listed_ += matches->cost();
+      return matches;
     }
     slot_set set(index_.slots().end());
-    for (auto& f : found)
-      set.insert(f.slot);
+    matches->insert_all(set);
+    set.keep_live(index_.slots());
     return set_matches(std::move(set));
   }
 

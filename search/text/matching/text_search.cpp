@@ -20,13 +20,23 @@ bm25 ranking(const index_view& view, const text_settings& settings) {
   return rank;
 }
 
-/// The number of matches, if it is found faster than by visiting them.
-std::optional<std::uint64_t> size_of(const match_cursor& matches, const slot_table& slots) {
-  if (auto known = matches.size()) return known;
+/// What is known about the matches before they are visited.
+struct counted_matches {
+  std::optional<std::uint64_t> total; ///< none: visiting them is the fastest way to count them
+  /// All of them, if they are far fewer than the postings that the cursor would pass on its way to them.
+  std::optional<slot_set> few = {};
+};
+
+counted_matches count_matches(const match_cursor& matches, const slot_table& slots) {
+  if (auto known = matches.size()) return {known};
+  // Making, joining and counting sets takes about as long for each of their words as two insertions.
+  if (matches.cost() * visit_cost < slots.end() / 32) return {};
   slot_set found(slots.end());
-  if (matches.cost() < found.words() || !matches.insert_all(found)) return std::nullopt;
+  if (!matches.insert_all(found)) return {};
   found.keep_live(slots);
-  return found.count();
+  const auto total = found.count();
+  if (total > matches.cost() / 8) return {total};
+  return {total, std::move(found)};
 }
 
 /// Of visiting one match, for pace::spend().
@@ -167,7 +177,8 @@ text_answer collect(const index_view& view, const text_settings& settings, const
                     Best best) {
   const auto rank = ranking(view, settings);
   auto matches = plan(view, rank, ask);
-  const auto known = ask.among_all_match ? ask.among->count() : size_of(*matches, view.index().slots());
+  const auto [known, few] = ask.among_all_match ? counted_matches{ask.among->count()}
+                                                : count_matches(*matches, view.index().slots());
   text_answer answer;
   answer.total = known.value_or(0);
   if (ask.hits_max == 0 && known) return answer;
@@ -192,7 +203,9 @@ text_answer collect(const index_view& view, const text_settings& settings, const
       else if (score == best.min_score())
         ties.add(matches->slot());
     }
-    if (known && best.full())
+    if (few)
+      matches->seek(few->next(matches->slot() + 1));
+    else if (known && best.full())
       matches->next_competitive(best.min_score(), no_slot);
     else
       matches->next();

@@ -3,6 +3,11 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <utility>
+
+#ifdef __SSE2__
+#include <emmintrin.h>
+#endif
 
 namespace troupe::search {
 
@@ -28,25 +33,56 @@ void pack(const std::uint32_t* values, std::size_t count, unsigned bits, std::ui
   if (have > 0) *out = static_cast<std::uint8_t>(held);
 }
 
-template <class Use>
-void unpack(const std::uint8_t* in, std::size_t count, unsigned bits, Use use) {
-  const auto mask = (std::uint64_t{1} << bits) - 1;
-  const auto word_at = [&](std::size_t i) {
-    std::uint64_t word;
-    std::memcpy(&word, in + i * bits / 8, sizeof word);
-    return word >> i * bits % 8;
-  };
-  std::size_t i = 0;
-  // In the lists of frequent words, eight integers fit into one load.
-  for (; bits <= 8 && i + 8 <= count; i += 8) {
-    auto word = word_at(i);
+/// Calls use(integer) for so many packed integers. With `Bits` 0, their width is only known at run time.
+template <unsigned Bits, class Use>
+Use unpack_with(const std::uint8_t* in, std::size_t count, unsigned bits, Use use) {
+  if constexpr (Bits > 0)
+    for (; count >= 8; count -= 8, in += Bits) {
 #pragma GCC unroll 8
-    for (std::size_t k = 0; k < 8; ++k, word >>= bits)
-      use(i + k, static_cast<std::uint32_t>(word & mask));
-  }
-  for (; i < count; ++i)
-    use(i, static_cast<std::uint32_t>(word_at(i) & mask));
+      for (std::size_t i = 0; i < 8; ++i)
+        use(packed_integer(in, i, Bits));
+    }
+  for (std::size_t i = 0; i < count; ++i)
+    use(packed_integer(in, i, bits));
+  return use;
 }
+
+/// The usual widths have code of their own, in which all shifts and masks are constants.
+template <class Use>
+Use unpack(const std::uint8_t* in, std::size_t count, unsigned bits, Use use) {
+  static constexpr auto by_bits = []<unsigned... Bits>(std::integer_sequence<unsigned, Bits...>) {
+    return std::array{&unpack_with<Bits, Use>...};
+  }
+  (std::make_integer_sequence<unsigned, 15>{});
+  return by_bits[bits < by_bits.size() ? bits : 0](in, count, bits, use);
+}
+
+/// Turns the steps between slots into the slots.
+struct slot_writer {
+  slot_t last;
+  slot_t* out;
+  void operator()(std::uint32_t step) { *out++ = last += step + 1; }
+};
+
+#ifdef __SSE2__
+constexpr std::ptrdiff_t scanned_bytes = 32;
+
+/// Returns a bit for each of the next bytes that ends an occurrence. Returns 0 if that depends on the role of
+/// each varint, because one that may open a part follows another.
+std::uint32_t ends_of_occurrences(const std::uint8_t* at) {
+  std::uint32_t continued = 0;
+  std::uint32_t odd = 0;
+  for (unsigned first = 0; first < scanned_bytes; first += 16) {
+    const auto bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(at + first));
+    continued |= static_cast<std::uint32_t>(_mm_movemask_epi8(bytes)) << first;
+    odd |= static_cast<std::uint32_t>(_mm_movemask_epi8(_mm_slli_epi16(bytes, 7))) << first;
+  }
+  const auto openings = odd & ~(continued << 1);
+  // The carry takes each opening to the last byte of its varint.
+  const auto ends_of_openings = (continued + openings) & ~continued;
+  return (ends_of_openings << 1 & odd) != 0 ? 0 : ~continued & ~ends_of_openings;
+}
+#endif
 
 unsigned bits_of_largest(const std::uint32_t* values, std::size_t count) {
   std::uint32_t all = 0;
@@ -85,19 +121,57 @@ posting_block::posting_block(const decoded_postings& from, const slot_table& slo
 }
 
 void posting_block::read_slots(const slot_table& slots, slot_t* out) const {
-  auto s = first(slots) - 1;
-  unpack(bytes_.get(), size_, slot_bits_, [&](std::size_t i, std::uint32_t step) { out[i] = s += step + 1; });
+  read_slots(0, size_, first(slots) - 1, out);
+}
+
+void posting_block::read_slots(std::uint32_t from, std::uint32_t count, slot_t before, slot_t* out) const {
+  unpack(bytes_.get() + packed_bytes(from, slot_bits_), count, slot_bits_, slot_writer{before, out});
 }
 
 void posting_block::insert_slots(const slot_table& slots, slot_set& into) const {
-  auto s = first(slots) - 1;
-  unpack(bytes_.get(), size_, slot_bits_,
-         [&](std::size_t, std::uint32_t step) { into.insert(s += step + 1); });
+  std::array<slot_t, block_postings> at;
+  read_slots(slots, at.data());
+  for (std::size_t i = 0; i < size_; ++i)
+    into.insert(at[i]);
 }
 
 void posting_block::read_counts(std::uint32_t* out) const {
-  unpack(bytes_.get() + packed_bytes(size_, slot_bits_), size_, count_bits_,
-         [&](std::size_t i, std::uint32_t more) { out[i] = more + 1; });
+  unpack(packed_counts(), size_, count_bits_, [out](std::uint32_t more) mutable { *out++ = more + 1; });
+}
+
+const std::uint8_t* posting_block::places_of(std::uint32_t posting, std::uint32_t earlier,
+                                             const std::uint8_t* at) const {
+  struct summer {
+    std::uint64_t sum;
+    void operator()(std::uint32_t more) { sum += more; }
+  };
+  std::uint64_t left = posting - earlier;
+  for (; earlier < posting && earlier % 8 != 0; ++earlier)
+    left += count(earlier) - 1;
+  if (earlier < posting && count_bits_ > 0)
+    left = unpack(packed_counts() + packed_bytes(earlier, count_bits_), posting - earlier, count_bits_,
+                  summer{left})
+               .sum;
+  constexpr std::uint32_t few = 4;
+  while (left > 0) {
+#ifdef __SSE2__
+    const bool scans = left > few && bytes_.get() + bytes_size_ - at >= scanned_bytes;
+    if (auto ends = scans ? ends_of_occurrences(at) : 0; ends != 0) {
+      if (const auto passed = bit_count(ends); passed <= left) {
+        at += std::bit_width(ends);
+        left -= passed;
+        continue;
+      }
+      for (; left > 1; --left)
+        ends &= ends - 1;
+      return at + std::countr_zero(ends) + 1;
+    }
+#endif
+    const auto some = static_cast<std::uint32_t>(std::min<std::uint64_t>(left, 4 * few));
+    at = skip_places(at, some);
+    left -= some;
+  }
+  return at;
 }
 
 void posting_block::read_live(const slot_table& slots, decoded_postings& out) const {

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <memory>
 #include <vector>
 
@@ -116,6 +117,13 @@ struct block_bounds {
   void add(std::uint32_t count, std::uint32_t length);
 };
 
+/// Returns one of a sequence of integers of so many bits. It reads eight bytes.
+inline std::uint32_t packed_integer(const std::uint8_t* all, std::size_t number, unsigned bits) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, all + number * bits / 8, sizeof word);
+  return static_cast<std::uint32_t>(word >> number * bits % 8 & ((std::uint64_t{1} << bits) - 1));
+}
+
 class posting_block {
 public:
   posting_block() = default;
@@ -128,9 +136,17 @@ public:
   const block_bounds& bounds() const { return bounds_; }
 
   void read_slots(const slot_table& slots, slot_t* out) const;
+  /// Reads the slots of `count` postings. `from` is a multiple of 8, and `before` is the slot of the posting
+  /// before it, or for the first one its own slot less 1.
+  void read_slots(std::uint32_t from, std::uint32_t count, slot_t before, slot_t* out) const;
   void insert_slots(const slot_table& slots, slot_set& into) const;
+  std::uint32_t count(std::uint32_t posting) const {
+    return packed_integer(packed_counts(), posting, count_bits_) + 1;
+  }
   void read_counts(std::uint32_t* out) const;
   const std::uint8_t* places() const { return bytes_.get() + places_at_; }
+  /// Returns where the places of a posting begin, given that those of an earlier one begin `at`.
+  const std::uint8_t* places_of(std::uint32_t posting, std::uint32_t earlier, const std::uint8_t* at) const;
   /// Appends the postings of live slots to `out`.
   void read_live(const slot_table& slots, decoded_postings& out) const;
 
@@ -143,6 +159,8 @@ public:
   bool has_all_places() const;
 
 private:
+  const std::uint8_t* packed_counts() const { return bytes_.get() + (size_ * slot_bits_ + 7) / 8; }
+
   std::unique_ptr<std::uint8_t[]> bytes_;
   slot_t first_ = 0; ///< stored slot number
   slot_t last_ = 0;  ///< stored slot number

@@ -5,56 +5,61 @@
 namespace troupe::search {
 
 posting_cursor::posting_cursor(const posting_list& list, const slot_table& slots, pace pacing, slot_t first)
-    : list_(&list), slots_(&slots), pacing_(pacing) {
+    : list_(&list), slots_(&slots), pacing_(pacing), has_deleted_(list.dead() > 0) {
   load_block(first == 0 ? 0 : block_with(first, 0));
   find_in_block(first);
 }
 
 void posting_cursor::load_block(std::size_t block) {
-  pacing_.spend(50 + size_ * std::size_t{20}); // mostly for what was done with the last block
   block_ = block;
-  at_ = 0;
+  at_ = decoded_ = size_ = 0;
   entered_ = true;
-  if (block_ < list_->blocks()) {
-    auto& b = list_->block(block_);
-    size_ = b.size();
-    b.read_slots(*slots_, at_slots_.data());
-    counts_known_ = false;
-    places_known_ = 0;
-    return;
+  packed_ = block_ < list_->blocks() ? &list_->block(block_) : nullptr;
+  if (packed_ != nullptr) {
+    size_ = packed_->size();
+    placed_ = {0, nullptr};
+  } else if (block_ == list_->blocks()) {
+    size_ = list_->read_tail(*slots_, at_slots_.data(), tail_counts_.data(), tail_places_.data());
   }
-  size_ = block_ == list_->blocks()
-              ? list_->read_tail(*slots_, at_slots_.data(), counts_.data(), places_.data())
-              : 0;
-  counts_known_ = true;
-  places_known_ = size_;
+  pacing_.spend(packed_ != nullptr ? 50 : 50 + size_ * std::size_t{10});
+}
+
+/// Precondition: the block has further postings.
+void posting_cursor::decode_group() {
+  const auto count = std::min(group_postings, size_ - decoded_);
+  auto* group = at_slots_.data() + decoded_;
+  if (packed_ != nullptr)
+    packed_->read_slots(decoded_, count, decoded_ == 0 ? packed_->first(*slots_) - 1 : group[-1], group);
+  if (count < group_postings) std::fill(group + count, group + group_postings, no_slot);
+  at_ = decoded_;
+  decoded_ += count;
 }
 
 /// Moves from at_ to the first live posting, which may be in a later block.
 void posting_cursor::skip_deleted() {
   for (;;) {
-    while (at_ < size_ && !slots_->live(at_slots_[at_]))
+    while (has_deleted_ && at_ < decoded_ && !slots_->live(at_slots_[at_]))
       ++at_;
-    if (at_ < size_) {
+    if (at_ < decoded_) {
       slot_ = at_slots_[at_];
       return;
     }
-    if (block_ >= list_->blocks()) {
+    if (decoded_ < size_) {
+      pacing_.spend(group_postings * std::size_t{10}); // mostly for what the caller does with each posting
+      decode_group();
+    } else if (packed_ != nullptr) {
+      load_block(block_ + 1);
+    } else {
       slot_ = no_slot;
       return;
     }
-    load_block(block_ + 1);
   }
 }
 
-void posting_cursor::next() {
-  ++at_;
-  skip_deleted();
-}
-
-void posting_cursor::seek(slot_t target) {
-  if (slot_ >= target) return;
-  if (auto* b = block(); b && b->last(*slots_) < target) load_block(block_with(target, block_ + 1));
+void posting_cursor::seek_further(slot_t target) {
+  pacing_.spend(10);
+  if (at_ + 1 < decoded_ && at_slots_[at_ + 1] >= target) return next();
+  if (packed_ != nullptr && packed_->last(*slots_) < target) load_block(block_with(target, block_ + 1));
   find_in_block(target);
 }
 
@@ -89,31 +94,30 @@ std::size_t posting_cursor::block_with(slot_t target, std::size_t from) const {
 
 /// Goes to the first live posting at or after target, from the current one on.
 void posting_cursor::find_in_block(slot_t target) {
-  for (const auto near = std::min(at_ + 8, size_); at_ < near && at_slots_[at_] < target;)
-    ++at_;
-  if (at_ < size_ && at_slots_[at_] < target)
-    at_ = static_cast<std::uint32_t>(
-        std::lower_bound(at_slots_.begin() + at_, at_slots_.begin() + size_, target) - at_slots_.begin());
-  skip_deleted();
-}
-
-std::uint32_t posting_cursor::count() {
-  if (!counts_known_) {
-    list_->block(block_).read_counts(counts_.data());
-    counts_known_ = true;
+  while (decoded_ < size_ && (decoded_ == 0 || at_slots_[decoded_ - 1] < target))
+    decode_group();
+  if (decoded_ > 0) {
+    // Counting needs no branches, and the compiler makes vector instructions of it.
+    const auto first = (decoded_ - 1) / group_postings * group_postings;
+    const auto* group = at_slots_.data() + first;
+    std::uint32_t before = 0;
+    for (std::size_t i = 0; i < group_postings; ++i)
+      before += group[i] < target ? 1 : 0;
+    at_ = std::max(at_, first + before);
   }
-  return counts_[at_];
+  if (at_ < decoded_ && !has_deleted_)
+    slot_ = at_slots_[at_];
+  else
+    skip_deleted();
 }
 
 const std::uint8_t* posting_cursor::places() {
-  count();
-  if (places_known_ == 0) {
-    places_[0] = list_->block(block_).places();
-    places_known_ = 1;
-  }
-  for (; places_known_ <= at_; ++places_known_)
-    places_[places_known_] = skip_places(places_[places_known_ - 1], counts_[places_known_ - 1]);
-  return places_[at_];
+  if (packed_ == nullptr) return tail_places_[at_];
+  auto& [posting, begin] = placed_;
+  pacing_.spend(20 + at_ - posting);
+  begin = packed_->places_of(at_, posting, begin != nullptr ? begin : packed_->places());
+  posting = at_;
+  return begin;
 }
 
 } // namespace troupe::search

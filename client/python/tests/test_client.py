@@ -222,6 +222,8 @@ def test_bad_keys_are_refused_before_they_are_sent(client, server, key):
     with pytest.raises(InvalidRequest):
         client.set(key, 1)
     with pytest.raises(InvalidRequest):
+        client.bulk_set([(key, "text")])
+    with pytest.raises(InvalidRequest):
         client.get(key)
     assert server.requests == []
 

@@ -278,7 +278,8 @@ class AsyncTransport:
             except Lost as error:
                 attempts.lost(node.address, error, error.stale)
             else:
-                self.memory.heard(answer)
+                if memory is not None:
+                    self.memory.heard(answer)
                 if attempts.answered(answer, time.monotonic()):
                     return answer
             pause = attempts.pause(time.monotonic())

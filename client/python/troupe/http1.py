@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import functools
 import re
-from typing import Callable, Dict, Mapping, Optional
+from typing import Callable, Dict, Mapping, Optional, Tuple
 
 _HEAD_BYTES_MAX = 65536
 _CLUSTER_ID = re.compile(r"[!-~]{1,128}")  # it is sent back in a header
@@ -32,11 +33,12 @@ class NotHttp(Exception):
 
 def request_head(method: str, target: str, headers: Mapping[str, str], body: Optional[bytes]) -> bytes:
     """The request line and the headers. Precondition: they contain no line breaks, and are Latin-1."""
-    lines = [f"{method} {target} HTTP/1.1"]
-    lines += [f"{name}: {value}" for name, value in headers.items()]
+    head = f"{method} {target} HTTP/1.1\r\n"
+    for name, value in headers.items():
+        head += f"{name}: {value}\r\n"
     if body is not None or method in ("POST", "PUT"):
-        lines.append(f"Content-Length: {len(body or b'')}")
-    return ("\r\n".join(lines) + "\r\n\r\n").encode("latin-1")
+        head += f"Content-Length: {len(body or b'')}\r\n"
+    return (head + "\r\n").encode("latin-1")
 
 
 class ResponseReader:
@@ -82,16 +84,11 @@ class ResponseReader:
             return False
         first, *others = self._data[:end].decode("latin-1").split("\r\n")
         del self._data[: end + 4]
-        version, _, rest = first.partition(" ")
-        if not version.startswith("HTTP/1.") or not rest[:3].isdigit():
-            raise NotHttp(f"the response is not HTTP: {first[:40]!r}")
-        status = int(rest[:3])
+        version, status = _status_line(first)
         if status < 200:
             return True  # an interim response; the final one follows
         self._status = status
-        for line in others:
-            name, _, value = line.partition(":")
-            self._headers[name.strip().lower()] = value.strip()
+        self._headers = dict(map(_header_line, others))
         connection = self._headers.get("connection", "").lower()
         self._persistent = "close" not in connection and (version != "HTTP/1.0" or "keep-alive" in connection)
         self._choose_body()
@@ -154,6 +151,21 @@ class ResponseReader:
 
     def _finish(self, body: bytes) -> None:
         self.answer = Answer(self._status, self._headers, body)
+
+
+# Most lines of a response are those of the one before it, and looking them up is faster than parsing them.
+@functools.lru_cache(maxsize=16)
+def _status_line(line: str) -> Tuple[str, int]:
+    version, _, rest = line.partition(" ")
+    if not version.startswith("HTTP/1.") or not rest[:3].isdecimal():
+        raise NotHttp(f"the response is not HTTP: {line[:40]!r}")
+    return version, int(rest[:3])
+
+
+@functools.lru_cache(maxsize=64)
+def _header_line(line: str) -> Tuple[str, str]:
+    name, _, value = line.partition(":")
+    return name.strip().lower(), value.strip()
 
 
 def _size(text: str, base: int) -> int:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass
 from datetime import datetime
+from json.encoder import encode_basestring as json_string
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 from urllib.parse import quote, urlencode
 
@@ -23,6 +24,10 @@ _BATCH_BYTES = 1 << 20
 _BATCH_ITEMS, _BATCH_EMBEDDED = 100_000, 256
 # Keys on one page of a scan, if the node does not choose fewer.
 _PAGE = 1000
+
+_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+# Each byte as a path has it.
+_ESCAPES = [quote(bytes([byte]), safe="") for byte in range(256)]
 
 
 @dataclass(frozen=True)
@@ -186,8 +191,9 @@ class Bulk:
         self.revision: Optional[int] = None  # of the last write
 
     def add(self, item: Any) -> None:
-        self._pending.append(self._encode(item))
-        self._size += len(self._pending[-1])
+        encoded = self._encode(item)
+        self._pending.append(encoded)
+        self._size += len(encoded)
 
     def full(self) -> bool:
         return self._batch is not None and (len(self._pending) >= self._batch or self._size >= _BATCH_BYTES)
@@ -217,6 +223,7 @@ class BulkSet(Bulk):
     def __init__(self, vectors: Optional[Mapping[Key, Vectors]], embed: bool, batch: Optional[int], end: Dict[str, Any]):
         super().__init__(embed, batch)
         self._end = end
+        self._closing = "," + _ENCODER.encode(end)[1:] if end else "}"
         self._vectors = {values.key_bytes(key): vector for key, vector in (vectors or {}).items()}
         self._unused = dict.fromkeys(self._vectors)
 
@@ -229,6 +236,11 @@ class BulkSet(Bulk):
         if not isinstance(item, (tuple, list)) or len(item) != 2:
             raise InvalidRequest(f"items is a dict or (key, value) pairs, not {item!r}")
         key, value = item
+        if type(key) is type(value) is str and key and not self._vectors:
+            try:
+                return f'{{"key":{json_string(key)},"value":{json_string(value)}{self._closing}'.encode()
+            except UnicodeEncodeError:
+                pass  # The general way says whether the key or the value is at fault.
         shown = {**values.bulk_item(key, value), **self._end}
         if self._vectors:
             name = values.key_bytes(key)
@@ -353,7 +365,7 @@ def json_in(answer: Answer) -> Dict[str, Any]:
     if answer.status not in (200, 201):
         raise error_from_answer(answer)
     try:
-        parsed = json.loads(answer.body)
+        parsed = json.loads(answer.body.decode("utf-8"))
     except ValueError as error:
         raise ServerError(f"a node sent a response that is not JSON: {error}", answer.status) from error
     if not isinstance(parsed, dict):
@@ -373,13 +385,13 @@ def time_of(shown: str) -> datetime:
 
 def _encoded(body: Any) -> bytes:
     try:
-        return json.dumps(body, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode("utf-8")
+        return _ENCODER.encode(body).encode("utf-8")
     except (TypeError, ValueError) as error:
         raise InvalidRequest(f"not valid JSON: {error}") from None
 
 
 def _key_path(key: Key) -> str:
-    segment = quote(values.key_bytes(key), safe="")
+    segment = values.key_bytes(key).decode("latin-1").translate(_ESCAPES)
     if segment in (".", ".."):
         segment = segment.replace(".", "%2E")  # "." and ".." have a special meaning in a URL
     return "/v1/kv/" + segment

@@ -4,8 +4,8 @@ the blocking and the asyncio transport both follow it."""
 from __future__ import annotations
 
 import math
+import os
 import random
-import uuid
 from dataclasses import dataclass, field, replace
 from typing import Dict, Mapping, Optional, Set
 
@@ -33,7 +33,8 @@ _LISTS = 60.0
 _random = random.SystemRandom()
 
 
-@dataclass(frozen=True)
+# Request and Attempt are never changed. They are not frozen, because that makes them five times as slow to create.
+@dataclass
 class Request:
     """``write``: whether it changes anything. ``repeatable``: a write that may be applied twice without harm."""
 
@@ -72,10 +73,11 @@ class Memory:
 
     def heard(self, answer: Answer) -> None:
         self.reached = self.reached or answer.status < 500 or error_from_answer(answer).problem is not None
-        self.cluster = answer.cluster or self.cluster
+        if answer.headers.get("troupe-cluster-id") != self.cluster:
+            self.cluster = answer.cluster or self.cluster
 
 
-@dataclass(frozen=True)
+@dataclass
 class Attempt:
     node: int
     headers: Dict[str, str]
@@ -116,14 +118,14 @@ class Attempts:
         self._limit = max(attempt_limit(settings), request.waits + 1 if request.waits else 0)
         needs_key = request.write and not request.repeatable
         may_have_key = settings.idempotency_keys and not request.keyless and now >= memory.keyless_until
-        self._key = str(uuid.uuid4()) if needs_key and may_have_key else None
+        self._key = os.urandom(16).hex() if needs_key and may_have_key else None
         self._once = needs_key and self._key is None  # a lost answer is final
         self._in_doubt = False  # an earlier attempt may have been applied
         self._over = False
         self._pause = 0.0
         self._had_stale_connection = False
         self._hopeless: Set[Address] = set()
-        self._last: TroupeError = Unavailable("no node answered")
+        self._last: Optional[TroupeError] = None
 
     def next(self, now: float) -> Optional[Attempt]:
         """The next attempt. None: there is none, raise failure()."""
@@ -136,16 +138,11 @@ class Attempts:
         headers = dict(self._request.headers)
         if self._key is not None:
             headers["Idempotency-Key"] = self._key
-        return Attempt(
-            node=(self._first + place) % self._nodes,
-            headers=headers,
-            connect_timeout=limit if self._nodes == 1 else min(limit, _FIRST_CONNECT * 4 ** min(round_, 9)),
-            timeout=limit,
-            may_turn_away=self._nodes > 1 and not self._once,
-            silence=SILENCE + (self._request.waits if self._request.quiet else 0),
-            remaining=remaining,
-            overtime=self._overtime,
-        )
+        node = (self._first + place) % self._nodes
+        connect_timeout = limit if self._nodes == 1 else min(limit, _FIRST_CONNECT * 4 ** min(round_, 9))
+        may_turn_away = self._nodes > 1 and not self._once
+        silence = SILENCE + (self._request.waits if self._request.quiet else 0)
+        return Attempt(node, headers, connect_timeout, limit, may_turn_away, silence, remaining, self._overtime)
 
     def pause(self, now: float) -> float:
         """Seconds to wait before the next attempt: not 0 if all nodes have been tried, to leave time for an election."""
@@ -210,14 +207,14 @@ class Attempts:
         """The error of the call."""
         # Short calls would otherwise all spend their time on the same dead node.
         self._memory.preferred = (self._first + self._tried) % self._nodes
-        last = self._last
+        last = self._last or Unavailable("no node answered")
         if self._in_doubt:
             return OutcomeUnknown(f"the write may or may not have been applied; last: {last}", last.status, last.type)
         return last if isinstance(last, Unavailable) else Unavailable(str(last), last.status, last.type)
 
     def _unanswered(self, address: Address, error: Exception) -> None:
         # A node's refusal tells the user more than that a node did not answer in time.
-        if self._last.problem is None:
+        if self._last is None or self._last.problem is None:
             self._last = Unavailable(f"{address}: {error or type(error).__name__}")
         self._tried += 1
         self._pause = _PAUSE_DEFAULT

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import select
 import socket
 import ssl
@@ -92,14 +93,14 @@ class _Node:
 
     def _exchange(self, connection: socket.socket, request: Request, attempt: Attempt, deadline: float) -> Tuple[Answer, bool]:
         head = request_head(request.method, self.address.target(request.target), {**self._settings.headers_for(self.address), **attempt.headers}, request.body)
-        connection.settimeout(max(0.001, deadline - time.monotonic()))
+        _wait_until(connection, deadline)
         _send(connection, head, request.body or b"")
         if attempt.may_turn_away:
             self._watch(connection, attempt, deadline)
         reader = ResponseReader()
         until = deadline
         while reader.answer is None:
-            connection.settimeout(max(0.001, until - time.monotonic()))
+            _wait_until(connection, until)
             data = connection.recv(_BLOCK_BYTES)
             until = deadline + attempt.overtime
             if data:
@@ -171,6 +172,13 @@ class _Node:
         """
         for connection in self._idle:
             connection.close()
+
+
+def _wait_until(connection: socket.socket, deadline: float) -> None:
+    """Limits the next operation, to the millisecond. A change of the timeout is a system call, and most need none."""
+    left = max(0.001, deadline - time.monotonic())
+    if not -0.001 < (connection.gettimeout() or math.inf) - left < 0.001:
+        connection.settimeout(left)
 
 
 def _send(connection: socket.socket, head: bytes, body: bytes) -> None:
@@ -251,7 +259,8 @@ class Transport:
             except Lost as error:
                 attempts.lost(node.address, error, error.stale)
             else:
-                self.memory.heard(answer)
+                if memory is not None:
+                    self.memory.heard(answer)
                 if attempts.answered(answer, time.monotonic()):
                     return answer
             pause = attempts.pause(time.monotonic())

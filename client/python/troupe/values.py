@@ -35,7 +35,7 @@ def encode(value: Any) -> Tuple[str, bytes]:
     if isinstance(value, (bytes, bytearray, memoryview)):
         return BYTES, bytes(value)
     _check(value, 0)
-    return JSON, _utf8(json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_json_form))
+    return JSON, _utf8(_ENCODER.encode(value))
 
 
 def decode(media_type: str, body: bytes) -> Any:
@@ -180,6 +180,9 @@ def _json_form(value: Any) -> Any:
         if type(plain := value.tolist()) is not type(value):  # Python has no type for a long double.
             return plain
     raise InvalidRequest(f"{type(value).__name__} is not a JSON value, str or bytes")
+
+
+_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_json_form)
 
 
 def _members_of_model(model: Any) -> Any:

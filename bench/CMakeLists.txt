@@ -1,9 +1,7 @@
 find_package(SQLite3 REQUIRED)
 troupe_program(text_bench SOURCES search_lib/text_bench.cpp search_lib/bench_corpus.cpp search_lib/fts5.cpp
                LINKS troupe::search SQLite::SQLite3)
-troupe_program(vectors_bench SOURCES search_lib/vectors_bench.cpp search_lib/bare_hnswlib.cpp search_lib/restricted_search.cpp
+troupe_program(vectors_bench SOURCES search_lib/vectors_bench.cpp search_lib/restricted_search.cpp
   LINKS troupe::search troupe::fault_disk)
-# hnswlib selects SIMD code by macros, so build the comparison as its authors do.
-set_source_files_properties(search_lib/bare_hnswlib.cpp PROPERTIES COMPILE_OPTIONS "-O3;-march=native")
 troupe_program(embed_texts SOURCES search_lib/embed_texts.cpp LINKS troupe::search)
 troupe_program(bert_bench SOURCES search_lib/bert_bench.cpp LINKS troupe::search)

@@ -68,7 +68,7 @@ class Redis:
         self._folder = Path(folder)
         shutil.rmtree(self._folder, ignore_errors=True)
         self._folder.mkdir(parents=True)
-        self._port = free_port()
+        self.port = free_port()
         self._process = None
 
     def __enter__(self):
@@ -86,7 +86,7 @@ class Redis:
         shutil.rmtree(self._folder, ignore_errors=True)
 
     def start(self):
-        arguments = [self._programs.server, "--port", str(self._port), "--bind", "127.0.0.1", "--dir", str(self._folder)]
+        arguments = [self._programs.server, "--port", str(self.port), "--bind", "127.0.0.1", "--dir", str(self._folder)]
         arguments += ["--appendonly", "yes", "--appendfsync", "always", "--save", ""]
         self._process = Process(arguments, self._folder / "redis.log")
 
@@ -96,7 +96,7 @@ class Redis:
     def load(self, count, value_of=value_of):
         """Sets the keys that redis-benchmark uses. Syncs only at the end, because Redis would sync for every few keys."""
         self._command("CONFIG SET appendfsync no")
-        with socket.create_connection(("127.0.0.1", self._port), timeout=60) as connection, connection.makefile("rb") as answers:
+        with socket.create_connection(("127.0.0.1", self.port), timeout=60) as connection, connection.makefile("rb") as answers:
             for start in range(0, count, self.batch):
                 numbers = range(start, min(start + self.batch, count))
                 connection.sendall(b"".join(self._set(n, value_of(n).encode()) for n in numbers))
@@ -119,7 +119,7 @@ class Redis:
         return resident_bytes(self._process.pid)
 
     def put_rate(self, connections, seconds, keys):
-        rate = redis_benchmark.sets(self._programs.benchmark, self._port, connections, seconds, keys).rate
+        rate = redis_benchmark.sets(self._programs.benchmark, self.port, connections, seconds, keys).rate
         self._wait_rewritten()
         return rate
 
@@ -135,7 +135,7 @@ class Redis:
 
     def _command(self, command):
         """Sends one command on a new connection. Returns its answer, followed by that to QUIT."""
-        with socket.create_connection(("127.0.0.1", self._port), timeout=60) as connection, connection.makefile("rb") as answer:
+        with socket.create_connection(("127.0.0.1", self.port), timeout=60) as connection, connection.makefile("rb") as answer:
             connection.sendall(f"{command}\r\nQUIT\r\n".encode())
             return answer.read().decode()
 

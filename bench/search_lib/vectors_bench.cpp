@@ -1,7 +1,7 @@
-// Compares the vector index with plain hnswlib in a loop: recall at 10 and queries per second, with the same
-// vectors and graph parameters. Prints one JSON object. Times are processor times of this process, so that
-// other load on the machine disturbs them less; the two systems alternate. Memory is what the allocator has
-// handed out for the index, without the stored float32 vectors, which a node holds with an index or without.
+// Measures the vector index in a loop: recall at 10, queries per second and memory. Prints one JSON object.
+// Times are processor times of this process, so that other load on the machine disturbs them less. Memory is
+// what the allocator has handed out for the index, without the stored float32 vectors, which a node holds
+// with an index or without.
 //
 // Usage: vectors_bench [--vectors FILE --dimension N] [--count N] [--queries N] [--ef N] [--rounds N]
 //                      [--equal N] [--part graph|users]
@@ -9,7 +9,6 @@
 // are used. The last --queries vectors are not indexed but searched for. --equal: percent of the indexed
 // vectors that are replaced by one and the same. --part users measures restricted_search.hpp instead.
 
-#include "bare_hnswlib.hpp"
 #include "command/vectors.hpp"
 #include "restricted_search.hpp"
 #include "search/vectors/vector_distance.hpp"
@@ -225,17 +224,12 @@ void measure_graph(const options& o, std::span<const float> all) {
   settings.ef = o.ef;
   auto before = allocated_bytes();
   vector_index index{settings};
-  outcome ours, bare;
+  outcome ours;
   auto start = std::clock();
   fill(index, stored);
   ours.build_seconds = seconds_since(start);
   memory bytes{(allocated_bytes() - before) / static_cast<double>(indexed)};
   restart(index, stored, bytes);
-  start = std::clock();
-  bare_hnswlib peer{o.dimension, indexed, settings.m, settings.ef_construction};
-  for (std::size_t i = 0; i < indexed; ++i)
-    peer.add(at(i).data(), i);
-  bare.build_seconds = seconds_since(start);
 
   std::vector<std::vector<doc_id>> truth(o.queries);
   start = std::clock();
@@ -244,9 +238,8 @@ void measure_graph(const options& o, std::span<const float> all) {
       truth[i].push_back(hit.doc);
   auto exact = static_cast<double>(o.queries) / seconds_since(start);
 
-  std::vector<double> our_rounds, bare_rounds;
-  std::size_t our_right = 0, bare_right = 0;
-  std::vector<std::size_t> labels;
+  std::vector<double> our_rounds;
+  std::size_t our_right = 0;
   graph_walk walk;
   for (int round = 0; round < o.rounds; ++round) {
     our_rounds.push_back(
@@ -254,17 +247,10 @@ void measure_graph(const options& o, std::span<const float> all) {
           for (auto& hit : *index.search(at(indexed + i), k, nullptr, {}, &walk))
             answer.push_back(hit.doc);
         }));
-    bare_rounds.push_back(
-        round_of(o.queries, truth, bare_right, [&](std::size_t i, std::vector<doc_id>& answer) {
-          peer.search(at(indexed + i).data(), k, o.ef, labels);
-          answer.assign(labels.begin(), labels.end());
-        }));
   }
   auto asked = static_cast<double>(o.queries * k);
   ours.recall = static_cast<double>(our_right) / asked;
-  bare.recall = static_cast<double>(bare_right) / asked;
   ours.queries_a_second = middle(our_rounds);
-  bare.queries_a_second = middle(bare_rounds);
 
   const char* levels[] = {"portable", "avx2", "avx512", "avx512_vnni"};
   std::printf("{\"vectors\": %zu, \"dimension\": %u, \"m\": %u, \"ef_construction\": %u, \"ef\": %u, "
@@ -273,9 +259,7 @@ void measure_graph(const options& o, std::span<const float> all) {
               levels[static_cast<int>(widest_simd())], static_cast<unsigned long long>(index.memory_bytes()));
   print(bytes, settings);
   print("troupe", ours);
-  print("hnswlib", bare);
-  std::printf("\"exact_queries_per_s\": %.0f, \"ratio\": %.3f}\n", exact,
-              ours.queries_a_second / bare.queries_a_second);
+  std::printf("\"exact_queries_per_s\": %.0f}\n", exact);
 }
 
 } // namespace

@@ -67,8 +67,7 @@ def tune(name: str, store: Any, vectors: Array, queries: Array) -> None:
     print(f"{name}: ef {ef}, recall {recall(store, vectors, queries):.4f}", flush=True)
 
 
-def cpu_us(store: Any, queries: Array, filtered: bool = False, lists: bool = False) -> float:
-    store.sends_lists = lists
+def cpu_us(store: Any, queries: Array, filtered: bool = False) -> float:
     before = store.cpu_seconds()
     for number, query in enumerate(queries):
         assert len(store.search(query, number % GROUPS) if filtered else store.search(query)) == HITS
@@ -78,8 +77,11 @@ def cpu_us(store: Any, queries: Array, filtered: bool = False, lists: bool = Fal
 def rows(folder: Path, rounds: int, count: int, dimension: int) -> list[Row]:
     needed = count + QUERIES
     vectors, queries = numpy.split(made_up(needed, dimension) if dimension else embedded(needed, folder), [count])
-    with vector_stores.troupe(folder / "store", vectors.shape[1]) as ours, vector_stores.pgvector() as pgvector:
-        stores: dict[str, Any] = {"pgvector": pgvector, "faiss": vector_stores.Faiss(), "troupe": ours}
+    with (vector_stores.troupe(folder / "store", vectors.shape[1]) as ours, vector_stores.pgvector() as pgvector,
+          vector_stores.troupe(folder / "lists", vectors.shape[1], sends_lists=True) as with_lists,
+          vector_stores.pgvector(vector_stores.PGVECTOR_EF_CONSTRUCTION) as default):
+        stores: dict[str, Any] = {"pgvector": pgvector, "pgvector's default": default, "faiss": vector_stores.Faiss(),
+                                  "troupe": ours, "lists": with_lists}
         cpu = {}
         for name, store in stores.items():
             before = store.cpu_seconds()
@@ -88,7 +90,6 @@ def rows(folder: Path, rounds: int, count: int, dimension: int) -> list[Row]:
             tune(name, store, vectors, queries)
         cores = ours.cores
         took = {name: median(each) for name, each in turns.take("CPU µs", rounds, {
-            "lists": partial(cpu_us, ours, queries, lists=True),
             **{name: partial(cpu_us, store, queries) for name, store in stores.items()},
             "our filter": partial(cpu_us, ours, queries, True),
             "their filter": partial(cpu_us, pgvector, queries, True),
@@ -101,9 +102,10 @@ def rows(folder: Path, rounds: int, count: int, dimension: int) -> list[Row]:
     which = f"**{count:,} {'' if dimension else 'real '}vectors of {vectors.shape[1]:,} dimensions:**"
     return [Row(f"{which} a query, CPU µs", took["troupe"], "pgvector", took["pgvector"]),
             Row("the same", took["troupe"], "faiss", took["faiss"]),
-            Row("with the vector as a list of numbers", took["lists"], "base64", took["troupe"]),
+            Row("the same with the defaults", took["lists"], "pgvector", took["pgvector's default"]),
             Row("with a filter that keeps 0.2 %", took["our filter"], "pgvector", took["their filter"]),
             Row("loading and indexing, CPU s", cpu["troupe"], "pgvector", cpu["pgvector"]),
+            Row("the same with the defaults", cpu["lists"], "pgvector", cpu["pgvector's default"]),
             Row("cores that build the graph, after the last write", cores),
             Row("recall after deleting and replacing half", f"{after:.3f}")]
 

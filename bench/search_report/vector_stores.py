@@ -22,21 +22,22 @@ from compare_lib.systems import KeptConnection, Troupe
 from support.deadline import wait_until  # type: ignore[import]
 
 M, EF_CONSTRUCTION, HITS = 16, 200, 10
+PGVECTOR_EF_CONSTRUCTION = 64  # its default
 GROUPS = 500  # a filter keeps one of them
 Array = Any
 
 
 class TroupeStore:
-    def __init__(self, system: Troupe) -> None:
+    def __init__(self, system: Troupe, sends_lists: bool) -> None:
         self._node, self._connection = system.leader, KeptConnection(system.port)
-        self.sends_lists = False
+        self._sends_lists = sends_lists
         self._ef = 64
 
     def cpu_seconds(self) -> float:
         return float(processor.seconds(self._node.process.pid))
 
     def _json(self, vector: Array) -> object:
-        return vector.tolist() if self.sends_lists else {"base64": base64.b64encode(vector.tobytes()).decode()}
+        return vector.tolist() if self._sends_lists else {"base64": base64.b64encode(vector.tobytes()).decode()}
 
     def load(self, vectors: Array, step: int = 1) -> None:
         """With a `step`, it deletes every so-manyth key first, and writes only those."""
@@ -74,7 +75,8 @@ class TroupeStore:
 class Pgvector:
     """Vectors travel in binary form, are stored in their rows, and are indexed after they are loaded."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, ef_construction: int) -> None:
+        self._ef_construction = ef_construction
         self._server = int((directory / "data/postmaster.pid").read_text().split()[0])
         self._db = psycopg.connect(host=str(directory), user="bench", dbname="postgres", autocommit=True)
         self._db.execute("CREATE EXTENSION vector")
@@ -98,7 +100,8 @@ class Pgvector:
             for number, vector in enumerate(vectors):
                 copy.write_row((number, number % GROUPS, self._binary(vector)))
         self._db.execute("CREATE INDEX ON items (team); CREATE INDEX ON items USING hnsw (v vector_cosine_ops) "
-                         f"WITH (m = {M}, ef_construction = {EF_CONSTRUCTION}); ANALYZE; SET enable_seqscan = off")
+                         f"WITH (m = {M}, ef_construction = {self._ef_construction}); "
+                         "ANALYZE; SET enable_seqscan = off")
         # The "+ 0" keeps the planner from the graph, in which it would find too few of a group.
         self._db.execute(f"PREPARE near AS SELECT id FROM items ORDER BY v <=> $1 LIMIT {HITS}; PREPARE in_group AS "
                          f"SELECT id FROM items WHERE team = $2 ORDER BY (v <=> $1) + 0 LIMIT {HITS}")
@@ -132,16 +135,16 @@ class Faiss:
 
 
 @contextlib.contextmanager
-def troupe(folder: Path, dimension: int) -> Iterator[TroupeStore]:
+def troupe(folder: Path, dimension: int, sends_lists: bool = False) -> Iterator[TroupeStore]:
     settings = {"embedding": {"provider": "client", "name": "given", "dimension": dimension},
                 "search": {"hnsw_m": M, "hnsw_ef_construction": EF_CONSTRUCTION}}
     with Troupe(folder, settings, size=1) as system:
         system.cluster.wait_feature_level(16)
-        yield TroupeStore(system)
+        yield TroupeStore(system, sends_lists)
 
 
 @contextlib.contextmanager
-def pgvector() -> Iterator[Pgvector]:
+def pgvector(ef_construction: int = EF_CONSTRUCTION) -> Iterator[Pgvector]:
     """It listens only on a socket in its own directory."""
     user = "nobody" if os.geteuid() == 0 else None  # PostgreSQL refuses root
     with tempfile.TemporaryDirectory() as directory:
@@ -154,6 +157,6 @@ def pgvector() -> Iterator[Pgvector]:
         control("initdb", "-o", "-U bench -A trust")
         control("start", "-l", "log", "-o", f"-h '' -k {directory} -B 2GB --maintenance_work_mem=2GB --autovacuum=off")
         try:
-            yield Pgvector(Path(directory))
+            yield Pgvector(Path(directory), ef_construction)
         finally:
             control("stop", "-m", "immediate")

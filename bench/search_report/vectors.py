@@ -1,4 +1,4 @@
-"""The vector index beside hnswlib, with embeddings of WordNet's glosses, and the searches of restricted users."""
+"""The vector index, with embeddings of WordNet's glosses, and the searches of restricted users."""
 
 # mypy: allow-untyped-calls
 
@@ -31,12 +31,8 @@ def rows(options: argparse.Namespace) -> list[Row]:
     subprocess.run([program("embed_texts"), MODEL, glosses, str(options.vectors), vectors], check=True)
     found = read_json(program("vectors_bench"), "--vectors", vectors, "--dimension", 512, "--count", options.vectors)[0]
     vectors.unlink()
-    ours, theirs = found["troupe"], found["hnswlib"]
     memory = found["bytes_per_vector"]
     return [
-        Row(f"searches/s among {found['vectors']:,} vectors", ours["queries_per_s"],
-            "hnswlib", theirs["queries_per_s"]),
-        Row("recall@10 of those searches", f"{ours['recall_at_10']:.3f}", "hnswlib", f"{theirs['recall_at_10']:.3f}"),
         Row("bytes of a vector in the index, 512 dimensions", max(memory["built"], memory["restarted"]),
             "float32 and links", memory["float32"], exact=True),
         *restricted_rows(options),

@@ -1,0 +1,119 @@
+"""Searches through a socket beside Lucene in its caller's process, and the default search beside one without typos."""
+
+# mypy: allow-untyped-calls
+
+import argparse
+import contextlib
+import gzip
+import shutil
+import subprocess
+from collections.abc import Callable, Iterator
+from functools import partial
+from pathlib import Path
+
+from compare_lib import turns
+from compare_lib.systems import TEXT_INDEX, Troupe, wait_indexed
+from figures import CHECKOUT, Row, rates
+
+from . import texts
+from .peers import Json, Searcher
+
+DICTIONARY = Path("/usr/share/dictd/gcide.dict.dz")
+JARS = [next(Path("/usr/share/java").glob(f"lucene-{part}-8*.jar"), Path()) for part in ("core", "analyzers-common")]
+TEXT_WORDS, COPIES = 100, 10
+QUERIES = Path(__file__).with_name("queries.txt").read_text(encoding="utf-8").splitlines()
+SEVERAL_WORDS = [query for query in QUERIES if " " in query]
+KINDS: dict[str, tuple[str, Callable[[str], str]]] = {
+    "or": ("`a OR b`", lambda words: " OR ".join(words.split())),
+    "and": ("`a AND b`", lambda words: " AND ".join(words.split())),
+    "phrase": ("a phrase", lambda words: f'"{words}"'),
+}
+#: The two have different stemmers and rules for words, so their totals are only nearly equal.
+TOTALS_TOLERANCE = 0.05
+
+
+def peer() -> str:
+    return "Lucene " + JARS[0].stem.rpartition("-")[2]
+
+
+def pieces() -> list[str]:
+    words = gzip.decompress(DICTIONARY.read_bytes()).decode("utf-8", "replace").split()
+    return [" ".join(words[first:first + TEXT_WORDS]) for first in range(0, len(words), TEXT_WORDS)]
+
+
+def body(q: str, **options: object) -> Json:
+    return {"q": q, "values": False, "highlights": False, **options}
+
+
+def bodies(kind: str) -> list[Json]:
+    return [body(KINDS[kind][1](words), syntax="query") for words in SEVERAL_WORDS]
+
+
+class Lucene:
+    def __init__(self, process: "subprocess.Popen[str]") -> None:
+        assert process.stdin and process.stdout
+        self._requests, self._answers = process.stdin, process.stdout
+
+    def _ask(self, kind: str, seconds: float) -> list[str]:
+        print(kind, seconds, *SEVERAL_WORDS, sep="\t", file=self._requests, flush=True)
+        if not (answer := self._answers.readline()):
+            raise RuntimeError("Lucene has exited")
+        return answer.split()
+
+    def cpu_ms(self, kind: str, seconds: float) -> float:
+        return float(self._ask(kind, seconds)[0]) / 1000
+
+    def matches(self, kind: str, seconds: float) -> int:
+        """Returns the sum of the queries' totals. Meanwhile Java compiles the code of these searches."""
+        return sum(map(int, self._ask(kind, seconds)[1:]))
+
+
+@contextlib.contextmanager
+def lucene(all_texts: list[str], folder: Path) -> Iterator[Lucene]:
+    command = ["java", "-Xmx3g", "-cp", ":".join(map(str, JARS)), CHECKOUT / "bench/search_lib/LuceneSearches.java",
+               texts.write(all_texts, folder / "texts.txt"), folder / "index"]
+    with subprocess.Popen(list(map(str, command)), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield Lucene(process)
+        finally:
+            process.kill()
+            shutil.rmtree(folder)
+
+
+@contextlib.contextmanager
+def node(all_texts: list[str], folder: Path, build: Path | None = None) -> Iterator[Searcher]:
+    with Troupe(folder, TEXT_INDEX, build, size=1) as system:
+        system.put((f"t/{number:06}", text) for number, text in enumerate(all_texts))
+        system.compact()
+        wait_indexed(system.leader)
+        server = Searcher(system.port, "/v1/search", system.pids()[0])
+        server.wait_for_rest()
+        yield server
+
+
+def rows(options: argparse.Namespace) -> list[Row]:
+    all_texts = pieces() * (1 if options.quick else COPIES)
+    seconds = options.seconds / 4
+
+    def row(title: str, ours: Callable[[], float], other: str, theirs: Callable[[], float]) -> Row:
+        results = turns.take(title, options.rounds, {"troupe": ours, other: theirs})
+        return rates(f"{title}, CPU ms", results["troupe"], other, results[other])
+
+    def time_of(server: Searcher, asked: list[Json]) -> Callable[[], float]:
+        return partial(server.cpu_ms, asked, seconds, at_rest=True)
+
+    found = []
+    with lucene(all_texts, options.folder / "lucene") as theirs, node(all_texts, options.folder / "texts") as ours:
+        for kind, (title, _) in KINDS.items():
+            matches = sum(ours.ask(one)["total"] for one in bodies(kind)), theirs.matches(kind, 2 * seconds)
+            if abs(matches[0] / matches[1] - 1) > TOTALS_TOLERANCE:
+                raise RuntimeError(f"{title}: troupe has {matches[0]} matches, and Lucene {matches[1]}")
+            found.append(row(f"{title} among {len(all_texts):,} texts", time_of(ours, bodies(kind)),
+                             "Lucene", partial(theirs.cpu_ms, kind, seconds)))
+        found.append(row("a default search", time_of(ours, [body(words) for words in QUERIES]),
+                         "`typos=false`", time_of(ours, [body(words, typos=False) for words in QUERIES])))
+        absent = [body("qzxjv", syntax="query")] * 100
+        if not options.beside:
+            return [*found, Row("a word that no text has, CPU ms", time_of(ours, absent)())]
+        with node(all_texts[:1000], options.folder / "other", Path(options.beside)) as other:
+            return [*found, row("a word that no text has", time_of(ours, absent), "before", time_of(other, absent))]

@@ -82,6 +82,19 @@ TEST_F(interrupted_search, finds_the_same_after_its_pauses) {
   }
 }
 
+TEST_F(interrupted_search, a_phrase_pauses_within_a_value_that_repeats_its_word) {
+  std::string text;
+  for (int i = 0; i < 50'000; ++i)
+    text += "ha ";
+  put_text(engine_, "long", text, 1'000);
+  auto phrase = text_ask_of('"' + text.substr(0, 3 * std::size_t{20}) + '"');
+  phrase.highlights = false;
+  std::size_t pauses = 0;
+  meter_.interrupt(50'000, [&] { ++pauses; });
+  EXPECT_EQ(engine_.search(phrase, nullptr, &space_).total, 1U);
+  EXPECT_GE(pauses, 20U);
+}
+
 /// The thread sanitizer runs this too.
 TEST_F(interrupted_search, sixteen_threads_find_the_same_while_the_index_is_saved) {
   std::vector<workspace> spaces(16);

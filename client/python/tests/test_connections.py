@@ -1,8 +1,10 @@
 """Tests of nodes and connections that fail, and of proxies between client and node."""
 
+import contextlib
 import json
 import socket
 import ssl
+import threading
 import time
 
 import pytest
@@ -103,6 +105,22 @@ def test_a_slow_node_is_not_taken_for_a_dead_one(server, second, connect):
     with connect(nodes=[server.address, second.address], timeout=20) as db:
         db.set("k", 1)
     assert (len(server.requests), len(second.requests)) == (1, 0)
+
+
+def test_an_answer_that_never_pauses_ends_at_the_timeout(connect):
+    def answer_without_end(listener):
+        connection, _ = listener.accept()
+        with connection, contextlib.suppress(OSError):
+            connection.recv(65536)
+            while True:
+                connection.sendall(b"HTTP/1.1 102 Processing\r\n\r\n" * 10_000)
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=answer_without_end, args=[listener], daemon=True).start()
+        started = time.monotonic()
+        with pytest.raises(Unavailable, match="timed out"):
+            connect("127.0.0.1", listener.getsockname()[1], timeout=0.3).get("k")
+        assert time.monotonic() - started < 4
 
 
 def test_writes_go_on_when_the_cluster_remembers_no_more_idempotency_keys(client, server, long_pauses):

@@ -223,7 +223,7 @@ class BulkSet(Bulk):
     def __init__(self, vectors: Optional[Mapping[Key, Vectors]], embed: bool, batch: Optional[int], end: Dict[str, Any]):
         super().__init__(embed, batch)
         self._end = end
-        self._closing = "," + _ENCODER.encode(end)[1:] if end else "}"
+        self._closing = "," + _encoded(end).decode()[1:] if end else "}"
         self._vectors = {values.key_bytes(key): vector for key, vector in (vectors or {}).items()}
         self._unused = dict.fromkeys(self._vectors)
 
@@ -365,7 +365,7 @@ def json_in(answer: Answer) -> Dict[str, Any]:
     if answer.status not in (200, 201):
         raise error_from_answer(answer)
     try:
-        parsed = json.loads(answer.body.decode("utf-8"))
+        parsed = json.loads(answer.body)
     except ValueError as error:
         raise ServerError(f"a node sent a response that is not JSON: {error}", answer.status) from error
     if not isinstance(parsed, dict):

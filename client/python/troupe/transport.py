@@ -107,6 +107,8 @@ class _Node:
                 reader.feed(data)
             else:
                 reader.end()
+            if reader.answer is None and time.monotonic() >= until:
+                raise TimeoutError  # The socket only times out when nothing arrives.
         return reader.answer, reader.reusable
 
     def _watch(self, connection: socket.socket, attempt: Attempt, deadline: float) -> None:

@@ -53,25 +53,32 @@ struct phrase_term {
   posting_cursor at;
   std::uint32_t live;
   std::vector<std::uint32_t> offsets; ///< from the phrase's first position
+  std::vector<place_t> places = {};   ///< in the current document
 };
 
 /// Keeps those of the places at which the phrase may start that have this term in the current document. The
 /// first term makes the list. Returns whether any are left.
-bool narrow_starts(phrase_term& t, const field_choice& fields, bool first, std::vector<place_t>& starts) {
-  if (first) starts.clear();
-  const auto* places = t.at.places();
+bool narrow_starts(phrase_term& t, const field_choice& fields, const pace& pacing, bool first,
+                   std::vector<place_t>& starts) {
+  t.places.clear();
+  pacing.spend(4 * std::size_t{t.at.count()});
+  each_place(t.at.places(), t.at.count(), [&](place_t p, field_number f) {
+    if (fields.everywhere() || fields.has(f)) t.places.push_back(p);
+  });
   for (const auto offset : t.offsets) {
-    std::size_t next = 0;
-    std::size_t kept = 0;
-    each_place(places, t.at.count(), [&](place_t p, field_number f) {
-      // A phrase cannot begin before the start of its text part.
-      if ((p & UINT32_MAX) < offset || !(fields.everywhere() || fields.has(f))) return;
-      if (first) return starts.push_back(p - offset);
-      while (next < starts.size() && starts[next] < p - offset)
-        ++next;
-      if (next < starts.size() && starts[next] == p - offset) starts[kept++] = starts[next++];
-    });
-    if (!std::exchange(first, false)) starts.resize(kept);
+    pacing.spend(16 + 2 * t.places.size());
+    if (std::exchange(first, false)) {
+      starts.clear();
+      for (const auto p : t.places) // A phrase cannot begin before the start of its text part.
+        if ((p & UINT32_MAX) >= offset) starts.push_back(p - offset);
+    } else {
+      auto next = t.places.begin();
+      std::erase_if(starts, [&](place_t start) {
+        while (next != t.places.end() && *next < start + offset)
+          ++next;
+        return next == t.places.end() || *next != start + offset;
+      });
+    }
     if (starts.empty()) return false;
   }
   return true;
@@ -115,8 +122,7 @@ std::vector<found_match> read_phrase(const index_view& view, const phrase_terms&
   for (auto s = align(aligned, 0); s != no_slot; s = align(aligned, s + 1)) {
     const bool occurs = std::ranges::all_of(parts, [&](phrase_term& t) {
       t.at.seek(s);
-      view.pacing().spend(20 * t.offsets.size());
-      return t.at.slot() == s && narrow_starts(t, fields, &t == &parts.front(), starts);
+      return t.at.slot() == s && narrow_starts(t, fields, view.pacing(), &t == &parts.front(), starts);
     });
     if (occurs)
       found.push_back({s, as_frequency(static_cast<double>(starts.size())) & found_frequency_max, 0});

@@ -44,7 +44,8 @@ class Row:
     ours: float | str
     other: str = ""  # what it is compared with
     theirs: float | str = ""
-    spread: Sequence[float] = ()  # the lowest and the highest ratio of a round; such rows are charted
+    spread: Sequence[float] = ()  # the lowest and the highest ratio of a round; such rates are charted
+    is_time: bool = False  # a lower ratio is better, so it does not belong among the rates of the chart
     exact: bool = False  # a count, which another run would give again
     column: str = ""  # for rows that compare no systems: the heading of `ours`; `other` is then that of `theirs`
     further: Sequence[Sequence[str]] = ()  # heading and text of more cells, with the same headings in a table's rows
@@ -60,6 +61,11 @@ def rates(title: str, ours: list[float], other: str, theirs: list[float]) -> Row
     """From the rate of each round."""
     ratios = [round(a / b, 3) for a, b in zip(ours, theirs, strict=True)]
     return Row(title, median(ours), other, median(theirs), (min(ratios), max(ratios)))
+
+
+def times(title: str, ours: list[float], other: str, theirs: list[float]) -> Row:
+    """From the time of each round."""
+    return dataclasses.replace(rates(title, ours, other, theirs), is_time=True)
 
 
 def rounded(value: float) -> str:
@@ -143,7 +149,7 @@ def picture(text: str, groups: Groups) -> str:
     """The rates, in the order of the page."""
     rows = _rows(groups[name] for name in _on_page(text) if name in groups)
     return chart.svg([chart.Bar(row.title, row.other, 1 if _is_noise(row) else row.ratio, row.spread[0], row.spread[1],
-                                _ratio(row)) for row in rows if row.spread and row.ratio])
+                                _ratio(row)) for row in rows if row.spread and row.ratio and not row.is_time])
 
 
 def rewrite(root: Path, changed: Groups) -> None:

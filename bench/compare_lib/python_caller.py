@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable
 from functools import partial
 
-from figures import CHECKOUT, Row, rates
+from figures import CHECKOUT, Row, times
 
 from . import turns
 from .single import Redis, TroupeNode
@@ -33,7 +33,7 @@ def _microseconds(call: Callable[[], object], seconds: float, cpu_times: list[fl
 def rows(options: argparse.Namespace) -> list[Row]:
     sys.path.append(str(CHECKOUT / "client" / "python"))
     import redis  # type: ignore[import]
-    import troupe
+    import troupe  # type: ignore[import]
 
     items = [(key_of(number), value_of(number)) for number in range(options.keys)]
     random.Random(1).shuffle(items)
@@ -55,6 +55,6 @@ def rows(options: argparse.Namespace) -> list[Row]:
             cpu: dict[str, list[float]] = {"troupe": [], "redis-py": []}
             elapsed = turns.take(title, options.rounds, {
                 name: partial(_microseconds, call, options.seconds, cpu[name]) for name, call in zip(cpu, both)})
-            for what, times in (("CPU µs of the client", cpu), ("elapsed µs", elapsed)):
-                found.append(rates(f"{title}, {what}", times["troupe"], "redis-py", times["redis-py"]))
+            for what, took in (("CPU µs of the client", cpu), ("elapsed µs", elapsed)):
+                found.append(times(f"{title}, {what}", took["troupe"], "redis-py", took["redis-py"]))
     return found

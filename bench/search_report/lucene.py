@@ -13,7 +13,7 @@ from pathlib import Path
 
 from compare_lib import turns
 from compare_lib.systems import TEXT_INDEX, Troupe, wait_indexed
-from figures import CHECKOUT, Row, rates
+from figures import CHECKOUT, Row, times
 
 from . import texts
 from .peers import Json, Searcher
@@ -97,7 +97,7 @@ def rows(options: argparse.Namespace) -> list[Row]:
 
     def row(title: str, ours: Callable[[], float], other: str, theirs: Callable[[], float]) -> Row:
         results = turns.take(title, options.rounds, {"troupe": ours, other: theirs})
-        return rates(f"{title}, CPU ms", results["troupe"], other, results[other])
+        return times(f"{title}, CPU ms", results["troupe"], other, results[other])
 
     def time_of(server: Searcher, asked: list[Json]) -> Callable[[], float]:
         return partial(server.cpu_ms, asked, seconds, at_rest=True)

@@ -33,7 +33,7 @@ _LISTS = 60.0
 _random = random.SystemRandom()
 
 
-# Request and Attempt are never changed. They are not frozen, because that makes them five times as slow to create.
+# Request and Attempt are never changed. They are not frozen, because that makes them four times as slow to create.
 @dataclass
 class Request:
     """``write``: whether it changes anything. ``repeatable``: a write that may be applied twice without harm."""

@@ -17,12 +17,15 @@ namespace troupe::net {
 struct curl_request {
   std::string url;
   std::vector<std::string> headers; ///< "Name: value"
-  std::string_view body;
-  /// Of the answer's body. It is asked when the status is known.
+  std::string_view body;            ///< sent only with PUT and POST
+  /// Must be set. Returns the most bytes of the answer's body to keep. It is called for each piece of the
+  /// body, so the status is already known.
   std::function<std::size_t()> answer_bytes_max;
-  /// Gets each line of the headers and trailers. False ends the exchange.
+  /// If set, it gets each line of the answer's headers and trailers. Returning false ends the exchange with a
+  /// failure.
   std::function<bool(std::string_view)> take_header = {};
-  /// Is asked at least every 50 ms. A reason ends the exchange, with CURLE_ABORTED_BY_CALLBACK.
+  /// If set, it is called at least every 50 ms, and returns an empty string to go on. Any other text ends the
+  /// exchange with CURLE_ABORTED_BY_CALLBACK, and becomes curl_answer::failure.
   std::function<std::string()> why_cancelled = {};
   std::string method = "POST";
   /// If a kept connection breaks before the answer begins, libcurl sends the request again over a new one,
@@ -30,41 +33,50 @@ struct curl_request {
   bool may_repeat = true;
 };
 
+/// The result of an exchange. An HTTP error status is no failure: read the status with curl_handle::info().
 struct curl_answer {
   CURLcode code = CURLE_OK; ///< CURLE_FAILED_INIT: libcurl has refused the request
-  std::string failure = {}; ///< unless the code is CURLE_OK; it may quote the server
+  std::string failure = {}; ///< empty if the code is CURLE_OK; it may quote the server
   std::string body = {};
-  bool cut = false;      ///< the body is longer than allowed, and this is its beginning; that is no failure
+  bool cut = false;      ///< `body` is only the beginning of a longer one than allowed; that is no failure
   bool was_sent = false; ///< the server may have got the request
 };
 
 class curl_handle {
 public:
-  /// Without a `ca_file` it trusts the authorities of the system, and those in SSL_CERT_FILE.
+  /// Trusts only the certificate authorities in `ca_file`, for the proxy too. If it is empty, trusts those of
+  /// the system and those in SSL_CERT_FILE. An empty `proxy` means none. Check is_ready() afterwards.
   curl_handle(const std::string& ca_file, std::chrono::milliseconds connect_timeout,
               const std::string& proxy = {});
   curl_handle(curl_handle&&) = delete;
 
-  /// Whether libcurl has started, and has accepted all options.
+  /// Returns whether libcurl has started, and has accepted all options that were set since the last exchange.
   bool is_ready() const { return ready_; }
+  /// Sets an option of libcurl for all later exchanges. If libcurl refuses it, is_ready() becomes false and
+  /// the next exchange fails with CURLE_FAILED_INIT.
   void set(CURLoption option, auto value) {
     if (curl_easy_setopt(easy_.get(), option, value) != CURLE_OK) ready_ = false;
   }
-  /// About the current exchange or the last one; 0 if libcurl does not know it.
+  /// Returns a fact about the current exchange or the last one, such as its status; 0 if libcurl does not
+  /// know it. `Value` must be the type that curl_easy_getinfo() documents for `which`.
   template <class Value>
   Value info(CURLINFO which) const {
     Value value = 0;
     return curl_easy_getinfo(easy_.get(), which, &value) == CURLE_OK ? value : 0;
   }
 
+  /// Sends the request, and blocks until the answer is complete or the exchange fails. Only connecting has a
+  /// timeout, unless the caller has set() another.
   curl_answer exchange(const curl_request& request);
 
 private:
+  /// Drives the prepared exchange until it ends or is cancelled, and sets the code and the failure of
+  /// `answer`.
   void transfer(const curl_request& request, curl_answer& answer);
 
   bool ready_;
-  std::string added_ca_file_;
-  std::array<char, CURL_ERROR_SIZE> message_{};
+  std::string added_ca_file_;                   ///< SSL_CERT_FILE if it is used, otherwise empty
+  std::array<char, CURL_ERROR_SIZE> message_{}; ///< libcurl writes the text of a failure here
   std::unique_ptr<CURLM, CURLMcode (*)(CURLM*)> multi_{curl_multi_init(), curl_multi_cleanup};
   std::unique_ptr<CURL, void (*)(CURL*)> easy_{curl_easy_init(), curl_easy_cleanup};
 };

@@ -19,8 +19,9 @@ public:
   /// Ends the actor and joins its thread, unless that has happened.
   ~event_loop();
 
-  /// Before the first start(): makes a Protocol(frontend&, arguments...) and binds its port. It lives as long
-  /// as this object. The errors are those of listener::bind(), with a sentence for the operator.
+  /// Constructs a Protocol(frontend&, arguments...), binds its port and returns it. It lives as long as this
+  /// object. Call it before the first start(). The errors are those of listener::bind(), with a sentence for
+  /// the operator.
   template <class Protocol, class... Arguments>
   result<Protocol*> serve(Arguments&&... arguments) {
     auto made = std::make_unique<Protocol>(front(), std::forward<Arguments>(arguments)...);
@@ -28,7 +29,7 @@ public:
     if (auto added = front().add(std::move(made)); !added) return added.error();
     return served;
   }
-  /// Once the loop runs, it is for the loop's thread only.
+  /// Returns the front end. Once the loop runs, only the loop's thread may use it.
   frontend& front();
 
   /// Spawns the actor and accepts connections. `handler` receives every request.

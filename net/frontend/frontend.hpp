@@ -22,27 +22,33 @@ class Registry;
 
 namespace troupe::net {
 
+/// What the node supplies to the front end. The functions are called on the thread of the event loop.
 struct frontend_options {
   config::limit_settings limits;
   /// Requests that take this long are logged as a warning; 0: none is.
   std::chrono::milliseconds slow_request{0};
-  /// The cluster of this node; none while it forms.
+  /// Returns the id of this node's cluster, or an empty id while it forms.
   std::function<cluster_id()> cluster = [] { return cluster_id{}; };
   /// Called before the metrics are read; must not block.
   std::function<void()> update_metrics = [] {};
-  /// As protocol::add_metrics().
+  /// If set, it may add metrics that are not in the registry to the collected ones, after the protocols have
+  /// added theirs.
   std::function<void(std::vector<prometheus::MetricFamily>&)> add_metrics = {};
-  /// The bytes that the node can spare for requests and answers. Called several times for each request.
+  /// Returns the bytes that the node can spare for requests and answers. Called several times for each
+  /// request. The front end takes at least enough for the largest value and one page of a range.
   std::function<std::size_t()> memory_room = [] { return SIZE_MAX; };
-  /// As memory_budget::can_process.
+  /// If set, it returns whether the node has the memory to process large requests of so many bytes in all
+  /// (memory_budget::can_process).
   std::function<bool(std::size_t)> can_process = {};
-  /// Is told the bytes that they take, with each batch of requests and some time after the last.
+  /// Gets the bytes that requests and answers hold, with each batch of requests and for some time after the
+  /// last.
   std::function<void(std::size_t)> report_memory = [](std::size_t) {};
-  /// As of the node's last tick.
+  /// Returns what the node knew about the leader at its last tick.
   std::function<leader_state()> leader = [] { return leader_state::known; };
-  /// As in known_cluster.
+  /// Returns the term of the last applied entry.
   std::function<term_t()> term = [] { return term_t{}; };
   std::function<feature_level()> level = [] { return feature_level_newest; };
+  /// Records how long the turns of the event loop and of the conversion threads take.
   std::shared_ptr<turn_times> turns = std::make_shared<turn_times>();
 };
 
@@ -52,49 +58,57 @@ public:
 
   // Requests.
 
-  /// Sends a request to the node: it gets its id here, and a read the node's page limits. `reply`, a callable
-  /// that fits a reply_handler, is called exactly once, with the answer or a refusal. That is so even if the
-  /// node stops or loses the answer. If too many requests are open or the node has stopped, it is called
-  /// before submit() returns.
+  /// Sends a request to the node, and returns the id that it gets here. A read also gets the node's page
+  /// limits. `reply`, a callable that fits a reply_handler, is called exactly once, with the answer or a
+  /// refusal, unless the request is cancelled. That is so even if the node stops or loses the answer. If too
+  /// many requests are open or the node has stopped, it is called before submit() returns.
   template <class Reply>
   request_id submit(request&& asked, const submit_options& options, Reply&& reply) {
     if (auto* read = std::get_if<read_request>(&asked.body)) limit_page(*read, pages_);
     return requests_.submit(std::move(asked), options, std::forward<Reply>(reply));
   }
-  /// The client has gone: destroys the handler without calling it. A write may still be applied. False if the
-  /// request has been answered or cancelled.
+  /// Destroys the handler of a request without calling it, for a client that has gone. A write may still be
+  /// applied. Returns false if the request has already been answered or cancelled.
   bool cancel(request_id id) { return requests_.cancel(id); }
+  /// Returns whether the request still waits for the node's answer. A cancelled one does too, unless it is a
+  /// watch.
   bool is_open(request_id id) const { return requests_.is_open(id); }
 
-  /// For a write_request; the node relies on this check. errc::too_large or errc::invalid_argument.
+  /// Checks a command against the node's size limits, and encodes it for a write_request. The node relies on
+  /// this check. Fails with errc::too_large or errc::invalid_argument.
   result<blob> encode(const command& proposed) const { return encode_checked(proposed, bounds_); }
-  /// For each value of a command: text must be UTF-8, and JSON must be JSON.
+  /// Checks that text is UTF-8, and that JSON is valid and not nested too deeply. A protocol calls it for
+  /// each value of a command.
   static result<void> check_value(media_type type, std::string_view bytes);
-  /// The configured time-out, for a request that has none of its own.
+  /// Returns the configured timeout, for a request that has none of its own.
   std::uint32_t timeout_ms() const {
     return static_cast<std::uint32_t>(options_.limits.request_timeout.count());
   }
 
   // Watches. A connection may have any number; its protocol bounds them.
 
-  /// Goes on with a watch whose first request, without `wait`, was submitted and has been answered with an
-  /// ok result. Send the first update to the client; the sink gets the others. None: too many are open.
+  /// Continues a watch whose first request, without `wait`, was submitted and has been answered with the ok
+  /// result `first`. Returns its id and first update, or nothing if too many watches are open. The protocol
+  /// sends that update to the client and then calls resume_watch(); the sink gets the later ones.
   std::optional<begun_watch> watch(watch_call&& call, const watch_result& first,
                                    std::shared_ptr<watch_sink> sink) {
     return watches_.begin(std::move(call), first, std::move(sink));
   }
-  /// Flow control: the client has taken the last update, so the node is asked for the next one.
+  /// Asks the node for the next update. Call it when the client has taken the last one: this is the flow
+  /// control. Ignores a watch that has ended, or whose next update is already asked for.
   void resume_watch(watch_id id) { watches_.resume(id); }
-  /// The sink is dropped without another call. Both functions ignore a watch that has ended.
+  /// Ends the watch, and drops its sink without another call. Ignores a watch that has ended.
   void cancel_watch(watch_id id) { watches_.cancel(id); }
 
   // Passwords. `reply` is called exactly once, perhaps at once. A request with a token has
   // credentials_of(token) as its sender (net/secrets/secrets.hpp), and the node checks it.
 
-  /// Makes the token valid if the password is right. `address`: connection::client_address().
+  /// Makes the token of `asked` valid if the password is right. `address` is connection::client_address(), by
+  /// which guesses are limited.
   void login(login_request asked, std::string address, std::uint32_t timeout_ms, password_handler reply) {
     passwords_.login(std::move(asked), std::move(address), timeout_ms, std::move(reply));
   }
+  /// Hashes the password, and creates or changes the user. `from` must be allowed to manage users.
   void set_password(password_change asked, const credentials& from, std::uint32_t timeout_ms,
                     password_handler reply) {
     passwords_.set_password(std::move(asked), from, timeout_ms, std::move(reply));
@@ -102,6 +116,7 @@ public:
 
   // The loop and the node.
 
+  /// Runs the action once after the delay, unless the returned timer is dropped first.
   [[nodiscard]] timer after(clock::duration delay, std::function<void()> action) {
     return loop_.after(delay, std::move(action));
   }
@@ -110,15 +125,17 @@ public:
   /// Bodies and answers from these sizes on would keep the loop from other clients for milliseconds.
   static constexpr std::size_t large_body_bytes = 64u << 10;
   static constexpr std::size_t large_answer_bytes = 256u << 10;
-  /// As loop_services::convert(). `request` describes it for the log of slow requests.
+  /// Runs `work` on the thread for parsing or for rendering, and then `done` on the loop, unless the front
+  /// end has stopped meanwhile. `request` describes the work for the log of slow requests.
   void convert(conversion kind, std::string request, std::function<void()> work, std::function<void()> done);
   /// Counts the time until the result is destroyed as one turn of the loop.
   [[nodiscard]] timed_turn time_turn() const { return timed_turn{turns_}; }
-  /// These two are the arguments of listener::bind(). A protocol counts in the budget's memory what it has
-  /// read and not answered, and what it has answered and not written.
+  /// context() and budget() return the arguments for listener::bind(). A protocol counts in the budget's
+  /// memory what it has read and not answered, and what it has answered and not written.
   boost::asio::io_context& context() const { return context_; }
   const std::shared_ptr<node_budget>& budget() const { return budget_; }
   const config::limit_settings& limits() const { return options_.limits; }
+  // These four call the functions of the same names in frontend_options.
   cluster_id cluster() const { return options_.cluster(); }
   leader_state leader() const { return options_.leader(); }
   term_t term() const { return options_.term(); }
@@ -127,31 +144,47 @@ public:
   // Metrics (net/frontend/request_metrics.hpp) and the log.
 
   prometheus::Registry& registry() const { return *registry_; }
-  /// All metrics of the node, in the Prometheus text format.
+  /// Updates all metrics of the node, and returns them in the Prometheus text format.
   std::string metrics_text();
+  /// Returns whether a request that took so long is to be passed to log_slow().
   bool is_slow(std::chrono::nanoseconds took) const { return slow_.is_slow(took); }
+  /// Logs a warning about a slow request. Beyond the rate limit of slow_requests it is only counted.
   void log_slow(const answered_request& request);
 
   // For the loop.
 
   frontend(loop_services& loop, boost::asio::io_context& context, frontend_options options,
            std::shared_ptr<prometheus::Registry> registry);
+  /// Passes an answer of the node to the request or the watch that waits for it, if one still does.
   void answered(answer& one);
 
 private:
   friend class event_loop;
 
+  /// Binds the port of the protocol, and keeps the protocol. If binding fails, the protocol is destroyed.
   result<void> add(std::unique_ptr<protocol> served);
+  /// Binds the ports of all protocols again after close(). Stops at the first error.
   result<void> listen_again();
+  /// Accepts requests, and starts all protocols.
   void start();
-  /// Calls `stopped` within half a second. close() follows.
+  /// Begins a graceful stop: drains the protocols, ends the watches, waits briefly for open requests, refuses
+  /// the rest, and waits briefly for the answers to be written. Calls `stopped` within half a second, after
+  /// which the loop calls close(). Ignored while a stop is under way.
   void stop(std::function<void()> stopped);
+  /// Closes all protocols at once, refuses whatever is open, and cancels the timers.
   void close();
 
-  /// Deadlines are checked only while something has one, so that an idle loop sleeps.
+  /// Reports the memory in use, and starts sweep() unless it runs. Deadlines are checked only while something
+  /// has one, so that an idle loop sleeps.
   void keep_sweeping();
+  /// Every 250 ms, checks the deadlines of requests, watches and logins, and reports the memory in use. Ends
+  /// when nothing is open, no log line is owed, and little memory is in use.
   void sweep();
+  /// Polls `condition` with stop_timer_, and calls `then` once it holds or the deadline has passed. Does not
+  /// block.
   void wait_until(std::function<bool()> condition, clock::time_point deadline, std::function<void()> then);
+  /// Refuses all open requests and logins and ends all watches, because the node stops. Further requests are
+  /// refused until start().
   void give_up();
 
   loop_services& loop_;

@@ -11,7 +11,7 @@ namespace troupe::net {
 /// The node answers every request within its time-out. An answer that takes this much longer is lost.
 inline constexpr std::chrono::milliseconds answer_grace{1'000};
 
-/// Whether a request may take effect although its answer is lost.
+/// Returns whether a request may take effect although its answer is lost.
 inline bool may_take_effect(const decltype(request::body)& body) {
   struct of_kind {
     bool operator()(const write_request&) const { return true; }
@@ -34,7 +34,8 @@ inline bool may_take_effect(const decltype(request::body)& body) {
   return std::visit(of_kind{}, body);
 }
 
-/// Time has run out, or this node is `stopping`.
+/// Returns the refusal that replaces an answer which has not come in time, or before this node is `stopping`.
+/// Its kind is outcome_unknown if the request may take effect, and otherwise stopping or timed_out.
 inline refusal lost_answer(bool may_take_effect, bool stopping) {
   if (may_take_effect)
     return {refusal_kind::outcome_unknown, 1'000,

@@ -11,26 +11,30 @@ struct MetricFamily;
 namespace troupe::net {
 
 /// A server on the event loop that parses requests, gives them to the front end, and renders the answers.
-/// event_loop::serve() makes it. It goes through these functions in their order; after close() it may begin
-/// again with listen(). Most pass the call on to its listener (net/transport/listener.hpp).
+/// event_loop::serve() makes it. The front end calls the functions from listen() to close() in their order;
+/// after close() it may begin again with listen(). Most pass the call on to the protocol's listener
+/// (net/transport/listener.hpp).
 class protocol {
 public:
   virtual ~protocol() = default;
 
-  /// Binds the port; after a restart the same one. The loop does not run yet.
+  /// Binds the port; after a restart the same one. It is called before the loop runs.
   virtual result<void> listen() = 0;
+  /// Begins to accept connections.
   virtual void start() = 0;
-  /// The node stops: accept no more connections and requests. Open requests are answered within 200 ms.
+  /// Stops accepting connections and requests, because the node stops. The front end answers or refuses the
+  /// open requests within 200 ms.
   virtual void drain() = 0;
-  /// Whether all is written. The stop waits another 100 ms for that.
+  /// Returns whether all answers have been written. A stopping node waits up to 100 ms more for that.
   virtual bool idle() const = 0;
-  /// Closes every connection, and drops its timers. May come at any time. The handlers of open requests and
-  /// the sinks of open watches are called right after it.
+  /// Closes every connection, and drops the protocol's timers. It may be called at any time, also without
+  /// drain(). The handlers of open requests and the sinks of open watches are called right after it.
   virtual void close() = 0;
 
-  /// The metrics are about to be read.
+  /// Brings the protocol's metrics in the registry up to date, just before they are read.
   virtual void update_metrics() {}
-  /// Then it may add some that are not in the registry. The argument has those that are.
+  /// May append metrics that are not in the registry. The argument holds those that were collected from it
+  /// after update_metrics().
   virtual void add_metrics(std::vector<prometheus::MetricFamily>&) const {}
 };
 

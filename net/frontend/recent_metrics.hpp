@@ -21,24 +21,27 @@ public:
   static constexpr std::chrono::seconds interval{5};
   static constexpr std::size_t samples_max = std::chrono::hours{1} / interval;
 
-  /// Call about once in each interval; the first call only sets the base. `wall_ms`: since 1970. `elapsed`:
-  /// since the last call, on a steady clock.
+  /// Appends a sample of what has happened since the last call, given all metrics of the registry. Call it
+  /// about once in each interval; the first call only sets the baseline. `wall_ms` is the Unix time, and
+  /// `elapsed` the time since the last call on a steady clock. Drops the oldest sample beyond samples_max,
+  /// and those at or after `wall_ms` if the clock was set back.
   void add(const std::vector<prometheus::MetricFamily>& metrics, std::int64_t wall_ms,
            std::chrono::duration<double> elapsed);
-  /// JSON, with the samples whose time is later than `after_ms`.
+  /// Returns a JSON document with the samples whose Unix time is later than `after_ms`, oldest first.
   std::string document(std::int64_t after_ms) const;
 
 private:
-  /// By upper bound in seconds: how many durations were at most as long.
+  /// A cumulative histogram: for each upper bound in seconds, how many durations were at most as long.
   using buckets = std::map<double, std::uint64_t>;
 
+  /// One reading of the registry, with counts since the process started.
   struct totals {
     buckets requests;
-    buckets syncs;
+    buckets syncs; ///< of the log to disk
     double leader_changes = 0;
   };
 
-  /// Durations are in milliseconds, and NaN if there was none.
+  /// What happened in one interval. Percentiles are in milliseconds, and NaN if nothing was measured.
   struct sample {
     std::int64_t time_ms;
     double requests_per_second;
@@ -49,6 +52,8 @@ private:
     double leader_changes;
   };
 
+  /// Sums the histograms of all protocols and routes. Leaves out requests that wait on purpose, such as
+  /// watches and imports, and those of probes and monitoring.
   static totals totals_of(const std::vector<prometheus::MetricFamily>& metrics);
 
   bool begun_ = false;

@@ -11,8 +11,8 @@ namespace troupe::net {
 
 using answer_body = decltype(answer::body);
 
-/// Holds one callable that takes an `answer_body&`, or none. It may be move-only, and is stored in this
-/// object, so that a request costs no allocation. A larger one does not compile.
+/// Holds one callable that takes an `answer_body&`, or none. The callable may be move-only, and is stored in
+/// this object, so that a request costs no allocation. One of more than bytes_max does not compile.
 class reply_handler {
 public:
   static constexpr std::size_t bytes_max = 224;
@@ -22,7 +22,7 @@ public:
   reply_handler& operator=(const reply_handler&) = delete;
   ~reply_handler() { reset(); }
 
-  /// Precondition: it holds none.
+  /// Stores the callable. Precondition: the handler is empty.
   template <class Reply>
   void emplace(Reply&& reply) {
     using stored = std::remove_cvref_t<Reply>;
@@ -31,11 +31,13 @@ public:
     call_ = [](void* self, answer_body& body) { (*static_cast<stored*>(self))(body); };
     destroy_ = [](void* self) { static_cast<stored*>(self)->~stored(); };
   }
+  /// Destroys the callable, if there is one, without calling it.
   void reset() {
     if (std::exchange(call_, nullptr)) destroy_(storage_);
   }
 
   explicit operator bool() const { return call_ != nullptr; }
+  /// Calls the callable, which may move from `body`, and keeps it. Precondition: the handler is not empty.
   void operator()(answer_body& body) { call_(storage_, body); }
 
 private:

@@ -23,7 +23,8 @@ namespace troupe::net {
 struct protocol_labels {
   std::string protocol; ///< for help texts: "HTTP"
   std::string prefix;   ///< of the names: "troupe_http"
-  /// The values of the labels `route`, `method` and `code`. Requests are counted by their indexes.
+  /// The values of the labels `route`, `method` and `code`. The functions of request_metrics take indexes
+  /// into these three lists.
   std::vector<std::string> routes;
   std::vector<std::string> methods;
   std::vector<std::string> codes;
@@ -33,13 +34,16 @@ class request_metrics {
 public:
   request_metrics(prometheus::Registry& registry, protocol_labels labels);
 
-  /// Shows the durations of these requests before the first one comes. Few routes take all methods.
+  /// Creates the duration histogram of this route and method, so that it is exported before the first
+  /// request. Others are created at their first request, because few routes take all methods.
   void expect(std::size_t route, std::size_t method) { seconds(route, method); }
+  /// Counts an answered request by route and code, and records its duration by route and method.
   void count(std::size_t route, std::size_t method, std::size_t code, std::chrono::nanoseconds took);
-  /// Call it in protocol::update_metrics().
+  /// Copies the listener's counts of connections into the metrics. Call it in protocol::update_metrics().
   void show(const listener_counters& port);
 
 private:
+  /// Returns the duration histogram of this route and method, and creates it at its first use.
   prometheus::Histogram& seconds(std::size_t route, std::size_t method);
 
   protocol_labels labels_;

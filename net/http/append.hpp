@@ -11,7 +11,7 @@
 
 namespace troupe::net {
 
-/// A number as a piece of text.
+/// The decimal digits of a number, as a piece for append_all(). Allocates nothing.
 class decimal_digits {
 public:
   explicit decimal_digits(std::uint64_t number)
@@ -25,7 +25,8 @@ private:
   std::size_t size_;
 };
 
-/// Each piece converts to std::string_view, and is no part of `out`.
+/// Appends the pieces to `out`, which grows only once. Each piece must convert to std::string_view, and must
+/// not point into `out`.
 template <class... Pieces>
 void append_all(std::string& out, const Pieces&... pieces) {
   const auto write = [&out](const auto... views) {

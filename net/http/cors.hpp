@@ -13,20 +13,23 @@
 namespace troupe::net {
 
 struct cors_policy {
-  /// As config::http_settings::cors_origins.
+  /// The origins whose pages may call the node (config::http_settings::cors_origins). "*" stands for all.
   std::vector<std::string> origins;
-  /// "*" counts only with it: every page could otherwise read and write everything.
+  /// Whether access control is on. Without it "*" matches no origin, because every page could otherwise read
+  /// and write everything.
   bool access_control = false;
 
+  /// Returns whether pages of this origin may call the node. Returns false for an empty origin.
   bool allows(std::string_view origin) const;
-  /// Appends the header lines of a response. `allowed`: the request's Origin if allows() it, otherwise empty.
+  /// Appends the CORS header lines of a response. `allowed` is the request's Origin if allows() accepts it,
+  /// and otherwise empty; then only "Vary: Origin" is appended. Appends nothing if no origins are configured.
   void append_headers(std::string& out, std::string_view allowed) const;
 
   friend bool operator==(const cors_policy&, const cors_policy&) = default;
 };
 
-/// The answer to the preflight request of an allowed origin. It is the same for every route, so that a page
-/// can read the error of a wrong one.
+/// Returns the answer (204) to the preflight request of an allowed origin. It is the same for every path, so
+/// that a page can read the error for a wrong one.
 http_response preflight_response();
 
 } // namespace troupe::net

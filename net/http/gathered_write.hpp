@@ -8,12 +8,15 @@
 
 namespace troupe::net {
 
-/// The bytes of one write: a text, interrupted by bodies that are too large to copy.
+/// Collects the bytes of one vectored write: a text, interrupted by bodies that are too large to copy.
 class gathered_write {
 public:
   static constexpr std::size_t copy_bytes_max = std::size_t{16} * 1024;
 
+  /// Returns the text, for the caller to append to. What is appended follows all bodies so far.
   std::string& text() { return text_; }
+  /// Appends a body. Copies it into the text if `may_copy` is true and it has at most copy_bytes_max;
+  /// otherwise keeps it as a buffer of its own until clear().
   void append(http_body&& body, bool may_copy = true) {
     if (body.size() <= (may_copy ? copy_bytes_max : 0)) {
       text_ += body.view();
@@ -24,7 +27,8 @@ public:
   }
   std::size_t bytes() const { return text_.size() + body_bytes_; }
 
-  /// Valid until the next change.
+  /// Returns all bytes in their order, as buffers of which none is empty. They are valid until the next
+  /// change.
   const std::vector<boost::asio::const_buffer>& buffers() {
     buffers_.clear();
     std::size_t begin = 0;
@@ -37,6 +41,8 @@ public:
     return buffers_;
   }
 
+  /// Drops all bytes. With `keep_memory` the text keeps its capacity, unless that exceeds twice
+  /// copy_bytes_max.
   void clear(bool keep_memory) {
     if (!keep_memory || text_.capacity() > 2 * copy_bytes_max) std::string{}.swap(text_);
     text_.clear();
@@ -46,7 +52,7 @@ public:
 
 private:
   std::string text_;
-  std::vector<std::pair<std::size_t, http_body>> bodies_; ///< each with its place in the text
+  std::vector<std::pair<std::size_t, http_body>> bodies_; ///< each with its offset in the text
   std::size_t body_bytes_ = 0;
   std::vector<boost::asio::const_buffer> buffers_;
 };

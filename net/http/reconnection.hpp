@@ -10,12 +10,14 @@
 
 namespace troupe::net {
 
-/// Whether the same request may succeed later.
+/// Returns whether the same request may succeed later.
 inline bool is_temporary_refusal(const http_response& response) {
   return response.status == 503 || response.status == 504;
 }
 
-/// A stream without events that says when to connect again, and has the problem document as a comment.
+/// Returns a 200 response with a stream that has no events and closes the connection. It tells the client to
+/// connect again after the refusal's Retry-After, at least one second, and has the problem document as a
+/// comment. It repeats `last_event_id`, which the client would otherwise forget.
 http_response reconnect_later(const http_response& refusal, std::uint64_t last_event_id);
 
 } // namespace troupe::net

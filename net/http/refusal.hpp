@@ -5,7 +5,8 @@
 
 namespace troupe::net::api {
 
-/// The problem document for a request that the node has refused.
+/// Returns the response, a problem document, for a request that the node has refused. The kind of the refusal
+/// decides the status.
 http_response render_refusal(const refusal& why);
 
 } // namespace troupe::net::api

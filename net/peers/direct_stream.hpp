@@ -15,7 +15,8 @@
 
 namespace troupe::net {
 
-/// A policy of CAF's stream that reads more from `Policy` than it is asked for.
+/// A transport policy for CAF's stream that buffers the reads of `Policy` (TCP or TLS), so that one system
+/// call serves several small reads. Writes are passed through.
 template <class Policy>
 class read_ahead {
 public:
@@ -24,9 +25,12 @@ public:
   template <class... Ts>
   explicit read_ahead(Ts&&... policy) : policy_(std::forward<Ts>(policy)...) {}
 
-  /// The socket has been reported as readable.
+  /// Lets read_some() read the socket again. Call it when the socket has been reported as readable.
   void readable() { drained_ = false; }
 
+  /// Copies up to `room` bytes to `to`, and sets `size` to their number. Refills an empty buffer from the
+  /// socket; a read of at least `capacity` bypasses an empty buffer. After a short refill over TCP it does
+  /// not read the socket until readable() is called, and succeeds with 0 bytes once the buffer is empty.
   rw_state read_some(std::size_t& size, int socket, void* to, std::size_t room) {
     size = 0;
     if (begin_ == end_) {
@@ -47,23 +51,25 @@ public:
   rw_state write_some(std::size_t& size, int socket, const void* from, std::size_t bytes) {
     return policy_.write_some(size, socket, from, bytes);
   }
-  /// epoll knows nothing of the bytes that wait here.
+  /// Returns whether CAF must read again without waiting for epoll, which knows nothing of the bytes that are
+  /// buffered here or in `Policy`.
   bool must_read_more(int socket, std::size_t threshold) {
     return begin_ != end_ || policy_.must_read_more(socket, threshold);
   }
 
 private:
-  /// The largest record of TLS, so that no read leaves a part of one behind.
+  /// The size of the buffer: that of the largest TLS record, so that no read leaves a part of one behind.
   static constexpr std::size_t capacity = 16u << 10;
 
   Policy policy_;
   std::unique_ptr<std::array<char, capacity>> bytes_ =
       std::make_unique_for_overwrite<std::array<char, capacity>>();
-  std::size_t begin_ = 0;
+  std::size_t begin_ = 0; ///< the buffered bytes are those from begin_ up to end_
   std::size_t end_ = 0;
   bool drained_ = false; ///< the last read found less than it had room for
 };
 
+/// A stream of CAF that reads through read_ahead, and can write without waiting for epoll.
 template <class Policy>
 class direct_stream : public caf::io::network::stream {
 public:
@@ -76,8 +82,9 @@ public:
     handle_event_impl(what, policy_);
   }
 
-  /// Writes what the socket takes at once, and leaves the rest to CAF. So is a failure, which its attempt
-  /// meets again: the broker is not prepared to lose a connection while it writes.
+  /// Writes as much of the write buffer as the socket takes at once, and leaves the rest to CAF; all of it if
+  /// CAF is already writing. A failure is ignored here, and CAF meets it again in its own attempt, because
+  /// the broker is not prepared to lose a connection while it writes.
   void write_now(const manager_ptr& owner) {
     auto& bytes = wr_buf();
     std::size_t written = 0;

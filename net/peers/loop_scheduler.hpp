@@ -17,6 +17,7 @@ class loop_scheduler final : public caf::scheduler::abstract_coordinator {
 public:
   using abstract_coordinator::abstract_coordinator;
 
+  /// Creates the scheduler as a module of the actor system, which owns it.
   static caf::actor_system::module* make(caf::actor_system& system, caf::detail::type_list<>) {
     return new loop_scheduler(system);
   }
@@ -32,7 +33,8 @@ public:
     abstract_coordinator::start();
   }
 
-  /// CAF stops the middleman first.
+  /// Ends CAF's own actors, those that still wait for a turn, and the clock's thread. CAF stops the middleman
+  /// first, so the actor_loop no longer runs.
   void stop() override {
     stop_actors();
     actor_loop::of(system()).abandon_ready();

@@ -10,9 +10,11 @@
 
 namespace troupe::net::api {
 
-/// The parameters `ttl` ("30s", or "keep") and `lease`. Without both the key lasts.
+/// Reads a key's expiry from the parameter `ttl` (a duration such as "30s", or "keep" for the key's present
+/// expiry) or `lease`. With neither, the key does not expire. Both together, or an invalid value, get 400.
 parsed<key_end> end_in_query(const http_target& target);
-/// The header Troupe-TTL-Ms or Troupe-Lease.
+/// Appends the header line Troupe-Lease if the key has a lease, and otherwise Troupe-TTL-Ms with the time
+/// that is left.
 void append_end_header(std::string& headers, const item_end& end);
 
 } // namespace troupe::net::api

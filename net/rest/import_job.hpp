@@ -1,7 +1,7 @@
 #pragma once
 
-// Checks the body of POST /v1/import to its end, and then writes it in bulks. It blocks, so it needs a thread
-// of its own.
+// Checks the body of POST /v1/import to its end, and then writes it in bulks: transactions of a bounded size.
+// It blocks, so it needs a thread of its own.
 
 #include "net/rest/api.hpp"
 #include "net/rest/import_call.hpp"
@@ -10,15 +10,22 @@
 
 namespace troupe::net {
 
+/// How an import or a change by filter reaches the node from its own thread. job_runner implements it.
 class import_host {
 public:
   virtual ~import_host() = default;
-  /// Sends a request to the node as the caller, and waits for its answer.
+  /// Sends a request to the node on behalf of the HTTP caller, and blocks until it has the answer or a
+  /// refusal.
   virtual answer_body ask(decltype(request::body) body) = 0;
+  /// Sleeps before a retry. Returns early if the job is closed.
   virtual void pause(std::chrono::milliseconds time) = 0;
+  /// Returns whether the node is stopping, so that the job has to end soon.
   virtual bool is_stopping() const = 0;
 };
 
+/// Runs the import, and returns 200 with a summary. Nothing is written if the check of the file or of the
+/// permissions for its keys fails, or in a dry run. A failure after some writes gives the problem
+/// import-incomplete, and those writes stay. Moves the body out of `call`.
 http_response run_import(import_call& call, const import_permit& permit, const api_options& options,
                          import_host& host);
 

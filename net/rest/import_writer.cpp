@@ -35,7 +35,6 @@ result<blob> import_writer::encode(decltype(command::body) what, const api_optio
   return encode_checked(proposed, options.bounds);
 }
 
-/// The first bulk has the client's key, so that its use for another request is noticed before any write.
 std::optional<idempotency_stamp> import_writer::next_stamp() {
   auto stamp = stamp_;
   if (stamp && bulks_ > 0) {

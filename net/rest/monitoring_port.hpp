@@ -11,10 +11,11 @@ namespace troupe::net {
 
 class monitoring_port final : public protocol, private http_handler {
 public:
-  /// Each has one request at a time.
+  /// The most connections of this port. Each may have one open request at a time.
   static constexpr std::size_t connections_max = 64;
 
-  /// The options are those of the HTTP port, with the address of this one.
+  /// Pass the options of the HTTP port, with the address of this one. The port lowers their limits on bodies
+  /// and pipelining, allows no CORS origins, and sets `api.metrics_text`.
   monitoring_port(frontend& front, http_gateway_options options, api_options api);
 
   result<void> listen() override;
@@ -24,6 +25,7 @@ public:
   void close() override { server_->close(); }
 
 private:
+  /// Answers the three routes as the HTTP port does, and any other path with 404.
   void on_request(http_request&& request, request_token token) override;
 
   frontend& front_;

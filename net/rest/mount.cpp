@@ -181,7 +181,6 @@ void rest_mount::begin_events(const http_exchange& exchange, watch_call&& call, 
   if (!gateway_.begin_stream(exchange, std::move(head), *this, begun->id)) front_.cancel_watch(begun->id);
 }
 
-/// A long poll may wait for minutes, and would hold its connection and its slot all that time.
 void rest_mount::end_abandoned_watches() {
   const auto now = frontend::clock::now();
   std::erase_if(watches_, [this](const waiting_watch& one) { return !front_.is_open(one.id); });

@@ -9,19 +9,25 @@
 
 namespace troupe::net::api {
 
-/// A response with a JSON document; adds the final line feed.
+/// Returns a response with a JSON document, to which it adds the final line feed. `headers` are further
+/// lines, each ended by CRLF.
 http_response json_response(unsigned status, std::string&& body, std::string&& headers = {});
-/// The header line "Troupe-Revision: ...".
+/// Returns the header line "Troupe-Revision: ...", with its CRLF.
 std::string revision_header(revision_t revision);
-/// Appends "Idempotent-Replayed: true" when the result is that of an earlier request with the same key.
+/// Appends the line "Idempotent-Replayed: true" if the result is that of an earlier request with the same
+/// idempotency key.
 void append_replayed(std::string& headers, const command_result& result);
-/// The response to a write that was applied: its document, revision, and whether the result was remembered.
+/// Returns the response to a write that was applied: the JSON document, with the header Troupe-Revision, and
+/// Idempotent-Replayed if the result is that of an earlier request.
 http_response write_response(const command_result& result, std::string&& document, unsigned status = 200);
-/// The response to a read at a revision that is compacted or in the future. Precondition: the code is not ok.
+/// Returns the response to a read at a revision that is compacted (410) or in the future (504). Precondition:
+/// the code is not ok.
 http_response render_query_refused(const query_result& result);
-/// For an answer that is not of the kind that was asked for.
+/// Returns the response for an answer that is not of the kind that was asked for: the problem document of a
+/// refusal, and an internal error for anything else.
 http_response render_other_answer(const decltype(answer::body)& body);
-/// A string in a problem document; empty if there is none.
+/// Returns the string member `name`, such as "detail", of the response's problem document. Returns an empty
+/// string if the member is missing or the body is no JSON.
 std::string problem_member(const http_response& response, std::string_view name);
 
 } // namespace troupe::net::api

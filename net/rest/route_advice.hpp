@@ -4,8 +4,9 @@
 
 namespace troupe::net {
 
-/// Answers a request that find_route() has no route for, with 404 or 405. The answer names the route that a
-/// user of a similar system has probably meant, or else lists the routes nearby.
+/// Returns the response to a request for which find_route() has found no route: 405 with an Allow header if
+/// the path has other methods, otherwise 404. `segments` is the decoded path. The response names the route
+/// that a user of a similar system has probably meant; without such a guess, a 404 lists similar routes.
 http_response no_route(const route_match& match, std::span<const std::string> segments);
 
 } // namespace troupe::net

@@ -17,11 +17,17 @@ struct typed_value {
   media_type type;
 };
 
-/// The checked value, with the type that its Content-Type and its bytes imply. Latin-1 is converted, and JSON
-/// loses its byte order mark.
+/// Returns the body as a checked value, whose type follows from the Content-Type:
+/// - Any text type is text. Latin-1 is converted to UTF-8.
+/// - application/json is JSON. Latin-1 is converted too, and a byte order mark is dropped.
+/// - With no Content-Type, UTF-8 without control characters other than tabs and line ends is text.
+/// - With curl's default, application/x-www-form-urlencoded, any UTF-8 is text.
+/// - Everything else is bytes.
+/// Refuses with 415 a malformed Content-Type or text in another charset, and otherwise as check_value() does.
 parsed<typed_value> value_in_body(const std::optional<std::string>& content_type, std::string_view body,
                                   std::size_t depth_max);
-/// Text must be valid UTF-8 and JSON must be valid JSON.
+/// Refuses with 400 text that is not UTF-8, and JSON that is invalid or nested deeper than `depth_max`. Bytes
+/// always pass.
 parsed<void> check_value(media_type type, std::string_view body, std::size_t depth_max);
 
 } // namespace troupe::net::api

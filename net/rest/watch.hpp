@@ -7,7 +7,9 @@
 
 namespace troupe::net {
 
-/// The Last-Event-ID, if this is an EventSource that connects to a stream of GET /v1/watch again.
+/// Returns the Last-Event-ID if the request is that of an EventSource which reconnects to a stream: GET
+/// /v1/watch without `wait`, accepting text/event-stream. Returns nothing for other requests, or if the id is
+/// no number.
 std::optional<std::uint64_t> resumed_watch(const http_request& request);
 
 } // namespace troupe::net

@@ -24,15 +24,17 @@ struct certificate_info {
   friend auto operator<=>(const certificate_info&, const certificate_info&) = default;
 };
 
+/// Returns the expiry, names and serial number of a certificate. Escapes the names, and cuts long texts.
 certificate_info describe_certificate(const X509* certificate);
 
-/// 0 if the time is not valid.
+/// Converts a time of a certificate to Unix time in seconds. Returns 0 if it is not valid.
 std::int64_t unix_time(const ASN1_TIME* time);
 
-/// All that the store trusts.
+/// Describes all certificates that are loaded into the store. Skips revocation lists.
 std::vector<certificate_info> certificates_in(X509_STORE* store);
 
-/// Of a PEM file. errc::invalid_argument if it cannot be read, or has no certificate.
+/// Describes the certificates in a PEM file. Fails with errc::invalid_argument if the file cannot be read, or
+/// has no certificate.
 result<std::vector<certificate_info>> read_ca_file(const std::string& path);
 
 } // namespace troupe::net

@@ -13,8 +13,10 @@ namespace troupe::net {
 /// on the thread of its connection.
 using refusal_handler = std::function<void(const std::string& why)>;
 
-/// For connections with these settings that ask clients for a certificate. Call it after
-/// SSL_CTX_set_verify(). The settings keep the handler. False if memory is exhausted.
+/// Has `handler` called whenever a server with these settings refuses a client because its certificate is
+/// invalid or missing. Does not change who is refused. Call it after SSL_CTX_set_verify(), because it
+/// replaces the verify and info callbacks. The settings own the handler. Returns false if memory is
+/// exhausted.
 bool report_refusals(SSL_CTX* settings, refusal_handler handler);
 
 } // namespace troupe::net

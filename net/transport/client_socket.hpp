@@ -1,8 +1,9 @@
 #pragma once
 
-// The socket of one connection. Its listener reports the edges of epoll, and the socket remembers whether a
-// read may find something: after a short read it waits for the next edge. Asio's sockets do not know whether
-// the client has closed, so they pay for each request with a second read, or with an epoll_ctl.
+// The socket of one connection. Its listener passes on the events of an edge-triggered epoll, and the socket
+// remembers whether a read may find something: after a short read it waits for the next event. Asio's sockets
+// do not know whether the client has closed, so they pay for each request with a second read, or with an
+// epoll_ctl.
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -23,7 +24,7 @@ public:
   using error_code = boost::system::error_code;
   using buffers = std::span<const boost::asio::const_buffer>;
 
-  /// What on_events() has to be told, as flags of epoll.
+  /// The epoll flags with which the listener has to register the descriptor, for on_events().
   static const std::uint32_t events;
 
   /// Takes the descriptor from Asio.
@@ -32,12 +33,14 @@ public:
   client_socket& operator=(const client_socket&) = delete;
   ~client_socket();
 
-  /// -1 after close().
+  /// Returns the file descriptor, or -1 after close() or release().
   int descriptor() const { return descriptor_; }
-  /// Calls the handlers that wait for these events. The caller keeps the socket alive.
+  /// Records the epoll events that have `happened`, and calls the handlers that wait for them. The caller
+  /// keeps the socket alive during the call.
   void on_events(std::uint32_t happened);
 
-  /// Calls done(error_code, bytes). `peek`: the bytes stay in the socket. `into` is not empty.
+  /// Waits for input, reads at least one byte, and calls done(error_code, bytes read). With `peek` the bytes
+  /// stay in the socket. Precondition: `into` is not empty.
   template <class Handler>
   void read_some(boost::asio::mutable_buffer into, Handler done, bool peek = false) {
     when_readable([this, into, peek, done = std::move(done)](error_code ec) mutable {
@@ -56,41 +59,54 @@ public:
       write(rest, std::move(done), offset);
     });
   }
-  /// Ends the operations that wait.
+  /// Ends the operations that wait: their handlers are called later with operation_aborted. The socket stays
+  /// open.
   void cancel();
+  /// Cancels the operations that wait, and closes the descriptor. Later operations fail.
   void close();
-  /// Gives up the descriptor. No operation may be open.
+  /// Returns the descriptor without closing it; the caller owns it then. No operation may be open.
   int release() { return std::exchange(descriptor_, -1); }
 
   // The steps of these operations, for TLS.
 
-  /// At most one system call each, which does not wait: asio::error::would_block.
+  /// Reads with at most one system call, without waiting, and returns the number of bytes. Sets `ec` to
+  /// asio::error::would_block if nothing is there, to eof at the end of the input, or to the system's error.
+  /// Leaves `ec` unchanged on success.
   std::size_t receive(boost::asio::mutable_buffer into, error_code& ec, bool peek = false);
+  /// Writes with one system call, without waiting, and returns the number of bytes written. Sets `ec` to
+  /// asio::error::would_block if the socket takes none, or to the system's error.
   std::size_t send(boost::asio::const_buffer bytes, error_code& ec);
-  /// Call then(error_code) as soon as another receive() or send() may succeed.
+  /// Calls then(error_code) as soon as another receive() may succeed, or with operation_aborted after
+  /// cancel().
   template <class Then>
   void when_readable(Then then) {
     when(input_, std::move(then));
   }
+  /// Does the same as when_readable(), for send().
   template <class Then>
   void when_writable(Then then) {
     when(output_, std::move(then));
   }
-  /// After the other connections have had their turn.
+  /// Posts the action to the event loop, so that it runs after the other connections have had their turn.
   template <class Action>
   void later(Action action) {
     boost::asio::post(context_, std::move(action));
   }
 
 private:
+  /// The state of reading or of writing.
   struct direction {
-    bool ready = false; ///< if not, an event will come
-    std::function<void()> waiting = {};
+    bool ready = false;                 ///< a system call may succeed; if not, epoll will report when
+    std::function<void()> waiting = {}; ///< empty if no operation waits
 
+    /// Adds a waiter behind any that already waits.
     void add(std::function<void()>&& waiter);
+    /// Calls the waiters, if there are any, and forgets them.
     void wake();
   };
 
+  /// Calls `then` once `way` is ready; if it already is, through later(). Passes operation_aborted if
+  /// cancel() was called in between.
   template <class Then>
   void when(direction& way, Then then) {
     auto waiter = [this, cancels = cancels_, then = std::move(then)]() mutable {
@@ -99,18 +115,20 @@ private:
     if (way.ready) return later(std::move(waiter));
     way.add(std::move(waiter));
   }
-  /// Advances both arguments by what one system call takes, which may be nothing.
+  /// Writes what one system call takes, which may be nothing, and advances `rest` and the `offset` in its
+  /// first buffer by that much. A full socket is no error.
   error_code send_part(buffers& rest, std::size_t& offset);
-  /// The bytes that a system call has returned, or its error.
+  /// Converts the result of a system call: returns the bytes, or sets `ec` from errno and returns 0. EAGAIN
+  /// marks `way` as not ready. EINTR is reported as would_block too, but leaves `way` as it is.
   static std::size_t outcome(ssize_t returned, direction& way, error_code& ec);
 
   boost::asio::io_context& context_;
   int descriptor_;
-  std::uint32_t cancels_ = 0;
+  std::uint32_t cancels_ = 0; ///< counts the calls of cancel(), so that a waiter can detect one
   direction input_;
   direction output_{true};
-  /// The end of the input, an error or urgent data has arrived. No event follows for what a short read leaves
-  /// of these.
+  /// The end of the input, an error or urgent data has arrived. From then on a short read does not mean that
+  /// the socket is empty, because epoll reports no further event for what is left of these.
   bool reads_until_empty_ = false;
 };
 

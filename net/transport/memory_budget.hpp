@@ -6,32 +6,37 @@
 
 namespace troupe::net {
 
-/// Bytes of the requests and of the unwritten answers of all connections. Answers are always counted, so
-/// `used` may exceed limit(): ask can_hold() before making a large one.
+/// Counts the bytes of the requests and of the unwritten answers of all connections. Answers are always
+/// counted, so `used` may exceed limit(): ask can_hold() before making a large one.
 struct memory_budget {
+  /// An answer of at most this size is always allowed.
   static constexpr std::size_t small_answer = std::size_t{16} * 1024;
+  /// A request of more than this size also needs the consent of `can_process`.
   static constexpr std::size_t large_request = std::size_t{256} * 1024;
 
   std::size_t used = 0;
-  std::size_t max = 0;
-  /// What the memory of the node allows at the moment, if it is set.
+  std::size_t max = 0; ///< the configured limit
+  /// If set, it returns the bytes that the node's memory allows at the moment, which may lower the limit.
   std::function<std::size_t()> room = {};
-  /// Whether large requests of so many bytes in all can be processed, if it is set. `room` leaves a minimum
-  /// for answers, and this does not.
+  /// If set, it returns whether the node can process large requests while so many bytes are in use in all.
+  /// Unlike `room`, which always leaves a minimum for answers, it may allow nothing.
   std::function<bool(std::size_t)> can_process = {};
 
   std::size_t limit() const { return room ? std::min(max, room()) : max; }
   bool full() const { return used >= limit(); }
-  /// Counts the bytes of a request. False, and nothing is counted, when they do not fit. `earlier`: its bytes
-  /// so far.
+  /// Adds `bytes` of a request to `used`; the caller subtracts them later. Returns false and counts nothing
+  /// if they do not fit, or if the request is large and `can_process` refuses. `earlier` is what was already
+  /// reserved for the same request.
   bool reserve(std::size_t bytes, std::size_t earlier = 0) {
     if (!fits(bytes)) return false;
     if (earlier + bytes > large_request && can_process && !can_process(used + bytes)) return false;
     used += bytes;
     return true;
   }
-  /// Whether there is room for an answer of so many bytes. True for small_answer or less.
+  /// Returns whether there is room for an answer of so many bytes: always for small_answer or less. Counts
+  /// nothing.
   bool can_hold(std::size_t bytes) const { return bytes <= small_answer || fits(bytes); }
+  /// Returns whether so many more bytes stay within limit(). While full(), not even 0 bytes do.
   bool fits(std::size_t bytes) const {
     const auto all = limit();
     return used < all && bytes <= all - used;

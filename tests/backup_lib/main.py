@@ -1,7 +1,8 @@
 """Runs three nodes with an encrypted continuous backup to SeaweedFS, MinIO and rclone, on the loopback interface.
 
 While clients write, leaders are killed, and the server is paused and killed. Afterwards random revisions and times are
-restored as new clusters. Each must equal the history that the clients have recorded, and the archive must have no gap.
+restored as new clusters. Values, revisions and versions of all keys must equal the history that the clients have
+recorded, and the archive must have no gap.
 
 Exit codes: 0 fine, 1 a check failed, 2 cannot run here. TROUPE_BUILD_DIR selects another build.
 """

@@ -32,7 +32,7 @@ def release_named(name):
 def parse(arguments):
     parser = argparse.ArgumentParser(
         prog="tests/compat",
-        description="Builds each release since 0.2.0. Runs its command line, Python and JavaScript clients, example "
+        description="Builds each release since 0.2.0. Runs its command line, its clients in three languages, example "
                     "programs and tests of etcd's protocol against the server of this checkout; and its examples and "
                     "tests against the clients of this checkout. Needs the history of git. "
                     "Exit codes: 0 fine, 1 something broke, 2 cannot run.",

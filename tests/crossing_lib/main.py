@@ -1,6 +1,16 @@
 """Tests the features together: plays seeded sequences of writes, changes of collections, restores and restarts on real
 nodes, and compares every way of reading, and what mock embedding endpoints receive, with a plain model.
 
+Each seed starts one or three voters, a read replica and two mock endpoints, and plays its steps one at a time. They are
+writes of every kind, syncs, dumps, restores, changes of collections and models, restarts, kills, and changes of
+[storage] values. After each step, the model is compared with the answer, a watch with a filter, and the texts that the
+endpoints have received. At random, and on every node at the end, it is compared with gets, scans, counts, collections,
+etcd's range, MCP, and searches by words, filters and vectors.
+
+An administrator and a user with one prefix both read. After a restore the model takes the collections from the cluster,
+and demands that no key has lost its client vector or its protection from indexing and embedding. The endpoints never
+fail, and the quota is never full.
+
 A failure is shrunk, and printed as lines that --replay takes. The logs of its first occurrence are kept.
 
 Exit codes: 0 fine, 1 a check failed, 2 cannot run here.

@@ -34,7 +34,9 @@ def parse(arguments):
                     "deploy/cluster.toml, and this machine's mirror of Debian and npm registry. "
                     "Exit codes: 0 fine, 1 a command failed, 2 cannot run here.",
         epilog=f"The system is in {ROOT.relative_to(CHECKOUT)}, and the clone in its {CLONE}. It is kept after a "
-               "failure or an interruption, until the next run.")
+               "failure or an interruption, until the next run. It has no compiler, Python, curl or git at first, so "
+               "the test finds what the scripts use without installing it, and tries Debian's Node.js 18. It has its "
+               "own mounts and processes, which end with the test, but shares this machine's network, proxies and CAs.")
     what = parser.add_mutually_exclusive_group()
     what.add_argument("--only", choices=PARTS, help="run only deploy/quickstart, or only tests/run")
     what.add_argument("--shell", metavar="COMMAND",

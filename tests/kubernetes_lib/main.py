@@ -1,11 +1,16 @@
 """Runs the real Kubernetes API server on three nodes of troupe, and the Pods of deploy/kubernetes.
 
-  storage    23 checks of what Kubernetes needs of its store; troupe's leader is killed in one
-  secure     the same with TLS and access control by certificate
-  search     objects can be searched, and Secrets stay out of indexes and embedding endpoints
-  kubeadm    its preflight check accepts troupe as an external etcd, with TLS and a client certificate (needs root)
-  manifests  the API server validates deploy/kubernetes; its Pods form a cluster in namespaces, and are repaired,
-             updated and given read replicas (needs root)
+  storage    23 checks through two API servers, one without its cache: conflicts, pages, watches, progress, leases,
+             compaction, controllers, and a kill of troupe's leader
+  secure     the same with TLS and users by certificate; other certificates are refused
+  search     objects can be searched. With the settings of docs/guides/kubernetes.md a Secret reaches no index or
+             embedding endpoint, while a copy under an indexed prefix does
+  kubeadm    its preflight check accepts troupe as an external etcd, with TLS and a client certificate. As a control,
+             it fails with a certificate of another CA (needs root)
+  manifests  deploy/kubernetes passes strict validation and the "restricted" Pod Security Standard. Its Pods, run in
+             namespaces without a kubelet, form a cluster and come back under new addresses. The commands of the guide
+             repair one, update them while one is down, and add read replicas. As a control, a rolling update must
+             delete a ready Pod (needs root)
 
 Exit codes: 0 all checks passed, 1 one failed, 2 cannot run here. TROUPE_BUILD_DIR selects another build.
 """

@@ -23,7 +23,12 @@ LEVELS_CAME_WITH = "base/feature_level.hpp"
 def parse(arguments):
     parser = argparse.ArgumentParser(prog="tests/upgrade", description="Replaces the nodes of an earlier commit by those of this checkout while clients work, goes back, and "
                                      "forward again; then once more with all nodes stopped. Needs root and the history of git. "
-                                     "Exit codes: 0 fine, 1 anomaly, 2 cannot run here.")
+                                     "Exit codes: 0 fine, 1 anomaly, 2 cannot run here.",
+                                     epilog="The clients are those of tests/nemesis, with etcd's protocol if the earlier build serves it. "
+                                     "The JavaScript client meanwhile counts, watches, and searches a collection by words and vectors. "
+                                     "The feature level is held while the nodes are replaced, and each time one node is killed instead "
+                                     "of stopped. Then the test raises the level, compares the replicas, and checks that the earlier "
+                                     "build refuses the directory.")
     parser.add_argument("--from", dest="earlier", metavar="COMMIT", help="the earlier commit (default: each release since 0.2.0, the oldest commit from which a running cluster can be "
                         "upgraded, and with all nodes stopped the last one without feature levels)")
     parser.add_argument("--from-build", metavar="FOLDER", help="a build folder with the earlier bin/trouped, in place of --from")

@@ -27,7 +27,10 @@ def parse(arguments):
     parser = argparse.ArgumentParser(prog="tests/package", description="Makes the Debian packages of this checkout and of an earlier commit, and tries them on a fresh "
                                      "Debian 12 that runs systemd: install, upgrade, remove, purge. Then runs deploy/compose.yml without a container engine, "
                                      "and the archives in an empty root and on Debian 13, and checks the workflows. Needs root, actionlint or micromamba, and "
-                                     "the mirror of apt. Exit codes: 0 fine, 1 a step failed, 2 cannot run here.")
+                                     "the mirror of apt. Exit codes: 0 fine, 1 a step failed, 2 cannot run here.",
+                                     epilog="The system boots in systemd-nspawn. The test uses and breaks the service, and starts the "
+                                     "README's three nodes. lintian and systemd-analyze verify must be silent. The services of "
+                                     "deploy/compose.yml run as process 1, read-only, unprivileged and within their limits.")
     parser.add_argument("--from", dest="earlier", metavar="COMMIT", default="HEAD~1", help="upgrade from the packages of this commit, or in this folder (default: %(default)s)")
     parser.add_argument("--packages", metavar="FOLDER", type=pathlib.Path, help="try the packages in this folder, and make none of this checkout; their version has to be higher")
     parser.add_argument("--preset", default="quickstart", help="what to build with (default: %(default)s)")

@@ -1,7 +1,11 @@
 """Runs three PostgreSQL servers under Patroni, with three nodes of troupe in the place of etcd.
 
-After a bootstrap, a switchover and outages of troupe alone, it kills PostgreSQL's leader and troupe's leader together.
-There must never be two primaries, and no acknowledged transaction may be lost.
+Replication is synchronous, and the TTL is 7 s. After a bootstrap and a switchover, the primary must outlast a kill of
+troupe's leader, and step down while all of troupe is away. Then PostgreSQL's leader and troupe's leader are killed
+together. Clients write to every server throughout: no acknowledged transaction may be lost, and samples every 50 ms
+must never find two primaries. With access control, Patroni's client must stay the leader when its token expires.
+
+As a control, the last step promotes a second primary, which must be noticed.
 
 Exit codes: 0 fine, 1 a step failed, 2 cannot run here. TROUPE_BUILD_DIR selects another build.
 """

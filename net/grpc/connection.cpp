@@ -115,7 +115,6 @@ void grpc_connection::on_written(error_code ec) {
   flush();
 }
 
-/// Closes the sending side and reads until the client closes the connection.
 void grpc_connection::linger() {
   session_.reset();
   lingering_ = true;

@@ -9,12 +9,16 @@ namespace troupe::net {
 
 class grpc_connection final : public connection, private grpc_client {
 public:
-  /// `certificate_users`: the name in the client's certificate goes into the credentials of its calls.
-  /// `http1`: gets the connection if the client does not speak HTTP/2; may be null.
+  /// With `certificate_users`, the name in the client's certificate is the credential of calls without a
+  /// token. `http1` takes over the connection if the client does not speak HTTP/2; if it is null, such a
+  /// client gets grpc_context::advice.
   grpc_connection(grpc_context& context, bool certificate_users, listener* http1, accepted_socket&& accepted);
 
   void start() override;
   void proceed() override;
+  /// Closes the connection if the client's first SETTINGS are overdue, if one write has taken
+  /// grpc_limits::write_timeout, or if the time for lingering is over. Otherwise checks the deadlines of the
+  /// calls.
   void check_deadlines(clock::time_point now) override;
   void drain() override;
   void close() override;
@@ -24,27 +28,42 @@ private:
   std::string address() const override { return client_address(); }
   const blob& certified_name() const override { return certified_name_; }
 
+  /// Starts the session after the TLS handshake. A client that does not speak TLS gets a refusal in plain
+  /// text. After any other failure the connection ends without a session.
   void on_handshake(error_code ec);
+  /// Creates the session and starts reading. If `refusal` is not empty, the client gets only that sentence. A
+  /// connection beyond the node's limit is always refused.
   void serve(std::string refusal);
+  /// Starts a read, unless one is open or the session is backlogged.
   void read();
+  /// Passes on the bytes that have arrived and reads again. Closes the connection after an error, or when the
+  /// client has closed its side.
   void on_read(error_code ec, std::size_t bytes);
+  /// Collects the client's first bytes until they show the protocol. Passes them to the session if they begin
+  /// as the HTTP/2 preface does, and otherwise hands the connection over to `http1_`.
   void choose_protocol(std::string_view bytes);
+  /// Passes bytes to the session, and schedules proceed() if it then has output or is over.
   void receive(std::string_view bytes);
+  /// Starts writing the session's next output, unless a write is open. If there is none, it goes on reading,
+  /// or lingers if the session is over.
   void flush();
+  /// Releases the written bytes and writes the next ones. Closes the connection after an error.
   void on_written(error_code ec);
+  /// Destroys the session, closes the sending side, and discards input until the client closes the connection
+  /// or two seconds have passed. Closing at once could destroy the last answer before the client has read it.
   void linger();
 
   grpc_context& context_;
   const bool certificate_users_;
-  listener* http1_;     ///< null once the protocol is known
-  std::string opening_; ///< the bytes until then
+  listener* http1_;     ///< null once the protocol is known, or if there is no choice
+  std::string opening_; ///< the bytes received while the protocol is unknown
   blob certified_name_;
   std::unique_ptr<grpc_session> session_; ///< null during the handshake, and when it is over
   std::vector<char> input_;
   std::string output_;
   boost::asio::const_buffer written_; ///< output_, while it is written
-  clock::time_point deadline_;        ///< of the preface, or of lingering
-  clock::time_point write_deadline_;
+  clock::time_point deadline_;        ///< for the client's first SETTINGS, or for lingering
+  clock::time_point write_deadline_;  ///< for the open write; unset until check_deadlines() sees that write
   bool reading_ = false;
   bool writing_ = false;
   bool lingering_ = false;

@@ -9,38 +9,44 @@
 namespace troupe::net {
 
 struct grpc_limits {
-  /// Open calls of one connection. Clients are told, and let further calls wait.
+  /// The most open calls of one connection. Clients are told this number, and let further calls wait.
   static constexpr std::uint32_t streams_max = 10'000;
-  /// Open calls of all connections.
+  /// The most open calls of all connections of the port. Further calls end with UNAVAILABLE.
   static constexpr std::size_t calls_max = 100'000;
-  /// What a client may send on a stream whose messages are not taken.
+  /// HTTP/2's flow-control window of a stream: what a client may send while its messages are not taken.
   static constexpr std::uint32_t stream_window_bytes = 1u << 20;
   static constexpr std::uint32_t connection_window_bytes = 16u << 20;
   /// A stream with so many unsent bytes is congested.
   static constexpr std::size_t congestion_bytes = 256u << 10;
-  /// Calls that the client of one connection may cancel at once, and then in each second.
+  /// The client of one connection may cancel `resets_burst` calls at once, and then `resets_rate` in each
+  /// second.
   static constexpr std::uint64_t resets_burst = 20'000;
   static constexpr std::uint64_t resets_rate = 2'000;
-  /// Bytes in a second. A message may take message_timeout plus the time that its bytes take at this pace.
+  /// In bytes per second. A message may take message_timeout to arrive, plus the time that the bytes received
+  /// so far take at this pace.
   static constexpr std::size_t slowest_pace = 64u << 10;
 
-  /// Of a call's metadata, as SETTINGS_MAX_HEADER_LIST_SIZE counts them.
+  /// The largest size of a call's header fields, as SETTINGS_MAX_HEADER_LIST_SIZE counts it.
   std::size_t header_bytes_max = config::default_limits.http_header_bytes;
-  /// From the accepted socket to the client's first SETTINGS.
+  /// The longest time from accepting the socket to the client's first SETTINGS frame.
   std::chrono::milliseconds preface_timeout = config::default_limits.header_timeout;
+  /// How long a call waits for the rest of its header fields or of a message; see slowest_pace. A client
+  /// stream may pause between messages for any time.
   std::chrono::milliseconds message_timeout = config::default_limits.body_timeout;
-  /// For which a client may take nothing of an answer.
+  /// How long a client may take no bytes of an answer. After that, a call is reset if it is finished or the
+  /// node's memory is full. A connection is closed if one write to its socket takes this long.
   std::chrono::milliseconds write_timeout{30'000};
 };
 
-/// A stream, or a call that waits for others.
+/// Returns whether calls of the method may last without a bound: streams, and calls that wait for other
+/// clients.
 inline bool takes_any_time(const rpc_method& method) {
   return method.client_streams || method.server_streams || method.may_wait;
 }
 
 /// A call that is over, for the metrics and the log.
 struct ended_call {
-  std::size_t method = 0; ///< an index into rpc_service::methods(); their number for any other path
+  std::size_t method = 0; ///< an index into rpc_service::methods(), or its size for an unknown path
   rpc_code code = rpc_code::ok;
   std::size_t request_bytes = 0;
   std::size_t answer_bytes = 0;
@@ -53,7 +59,8 @@ struct plain_page {
   std::string_view content_type; ///< a string literal
   std::string body;
 };
-/// Calls the last argument once, perhaps before it returns.
+/// Answers a plain GET or HEAD of `target`: it calls its last argument once with the page, perhaps before it
+/// returns.
 using page_source =
     std::function<void(std::string_view target, const credentials& from, std::function<void(plain_page)>)>;
 
@@ -61,15 +68,19 @@ struct grpc_context {
   rpc_service& service;
   memory_budget& memory;
   grpc_limits limits = {};
-  /// For a client that is not one of gRPC: where it should go. One line.
+  /// One line of text for a client that does not speak gRPC, which tells it where to go instead.
   std::string advice = {};
-  /// Answers GET and HEAD. Clients with other plain requests are then told to repeat them in HTTP/1.1.
+  /// Answers plain GET and HEAD requests over HTTP/2. Clients with other plain requests are then told to
+  /// repeat them in HTTP/1.1. If it is empty, all plain requests get `advice`.
   page_source pages = {};
+  /// Is called when the header fields of a gRPC call are complete, even if the call is then refused. `method`
+  /// is as in ended_call.
   std::function<void(std::size_t method)> on_begun = [](std::size_t) {};
+  /// Is called once when a gRPC call is over, after its handler is destroyed. Plain requests are left out.
   std::function<void(const ended_call&)> on_ended = [](const ended_call&) {};
-  std::size_t calls = 0;            ///< open
-  std::uint64_t received_bytes = 0; ///< of messages, like the next
-  std::uint64_t sent_bytes = 0;
+  std::size_t calls = 0;            ///< open calls, including plain requests
+  std::uint64_t received_bytes = 0; ///< of all messages received so far
+  std::uint64_t sent_bytes = 0;     ///< of all messages queued so far
   std::span<const rpc_method> methods = service.methods();
 };
 
@@ -78,10 +89,12 @@ class grpc_client {
 public:
   virtual ~grpc_client() = default;
 
-  /// Call grpc_session::advance() soon, but not from within this function.
+  /// Asks the connection to call grpc_session::advance() soon, but not from within this function.
   virtual void wake() = 0;
+  /// Returns the client's address, for rpc_call::client_address().
   virtual std::string address() const = 0;
-  /// For credentials::certified_name.
+  /// Returns the name in the client's certificate, for credentials::certified_name. It is empty if there is
+  /// none, or if the port does not take certificates for users.
   virtual const blob& certified_name() const = 0;
 };
 

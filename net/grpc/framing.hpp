@@ -5,10 +5,10 @@
 
 namespace troupe::net {
 
-/// Before each frame of HTTP/2.
+/// The size of the header that begins each HTTP/2 frame.
 inline constexpr std::size_t frame_header_bytes = 9;
 
-/// Of at most four bytes.
+/// Decodes at most four bytes as an unsigned big-endian number.
 constexpr std::uint32_t big_endian_number(std::string_view bytes) {
   std::uint32_t number = 0;
   for (const char byte : bytes)

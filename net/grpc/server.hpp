@@ -10,7 +10,7 @@
 namespace prometheus {
 class Counter;
 class Gauge;
-}
+} // namespace prometheus
 
 namespace troupe::net {
 
@@ -19,10 +19,11 @@ struct grpc_server_options {
   std::string host = "127.0.0.1";
   std::uint16_t port = 0;                               ///< 0: any free one
   std::shared_ptr<const tls_credentials> tls = nullptr; ///< null: no encryption
-  bool certificate_users = false; ///< a call without a token is that of the name in the client's certificate
-  std::string advice = "this port speaks gRPC"; ///< as in grpc_context, like the next
-  page_source pages = {};
-  /// Takes over the connections of clients that speak HTTP/1.1. Empty: they get the advice.
+  bool certificate_users = false; ///< a call without a token runs as the name in the client's certificate
+  std::string advice = "this port speaks gRPC"; ///< as grpc_context::advice
+  page_source pages = {};                       ///< as grpc_context::pages
+  /// Returns the listener that takes over the connections of clients that speak HTTP/1.1. If the function is
+  /// empty, they get `advice`.
   std::function<listener&()> http1 = {};
 };
 
@@ -31,7 +32,7 @@ public:
   grpc_server(frontend& front, std::shared_ptr<rpc_service> service, grpc_server_options options);
   ~grpc_server() override { close(); }
 
-  /// Any thread, after event_loop::serve().
+  /// Returns the port that is bound. Any thread may call it after event_loop::serve().
   std::uint16_t port() const { return options_.port; }
 
   result<void> listen() override;
@@ -43,6 +44,8 @@ public:
   void add_metrics(std::vector<prometheus::MetricFamily>& to) const override { standard_.add_to(to); }
 
 private:
+  /// Counts a call that is over in the metrics, and logs it if it was slow. Streams, calls that may wait and
+  /// calls of unknown methods are never logged.
   void count(const ended_call& call);
 
   frontend& front_;

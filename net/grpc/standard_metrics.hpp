@@ -17,21 +17,25 @@ public:
   explicit grpc_standard_metrics(std::span<const rpc_method> methods)
       : methods_(methods), counts_(methods.size()) {}
 
-  /// Both ignore calls of unknown methods.
+  /// Counts a call that has begun. `method` is an index into `methods`; calls of unknown methods are ignored.
   void begun(std::size_t method);
+  /// Counts the status and the duration of a call. Calls of unknown methods are ignored.
   void ended(const ended_call& call);
 
+  /// Appends grpc_server_started_total, grpc_server_handled_total and grpc_server_handling_seconds. A status
+  /// other than OK gets its series when it first occurs. Streams and calls that may wait have no durations.
   void add_to(std::vector<prometheus::MetricFamily>& families) const;
 
 private:
+  /// The upper bounds of the histogram's buckets, in seconds.
   static constexpr std::array bounds_s{0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0};
   static constexpr std::size_t codes = static_cast<std::size_t>(rpc_code::unauthenticated) + 1;
 
   struct method_counts {
     std::uint64_t begun = 0;
-    std::array<std::uint64_t, codes> ended{};
-    std::array<std::uint64_t, bounds_s.size() + 1> durations{};
-    double seconds = 0;
+    std::array<std::uint64_t, codes> ended{};                   ///< by rpc_code
+    std::array<std::uint64_t, bounds_s.size() + 1> durations{}; ///< calls in each bucket, not cumulative
+    double seconds = 0;                                         ///< the sum of all durations
   };
   static prometheus::ClientMetric::Histogram histogram_of(const method_counts& counts);
 

@@ -116,7 +116,6 @@ std::optional<result<std::string>> search_tool::take_problem(unsigned status, st
   return error{errc::invalid_argument, text};
 }
 
-/// Returns the first hits of an answer that are not among the matches.
 std::string search_tool::similar_hits(std::string_view answer) const {
   std::set<std::string_view> matching;
   each_json_part(json_member(matches_, "hits"),

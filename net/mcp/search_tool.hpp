@@ -12,11 +12,15 @@ class search_tool {
 public:
   explicit search_tool(tool_arguments arguments);
 
-  /// For POST /v1/search.
+  /// Returns the body of the next POST /v1/search.
   std::string body() const;
-  /// A JSON object, or an error for the model. None: ask again, since body() has changed.
+  /// Takes the body of a successful answer to that search. Returns the tool's output, a JSON object, or an
+  /// error for the model. Returns nothing if another search is needed: send the new body().
   std::optional<result<std::string>> take(std::string_view answer);
-  /// The same for a refusal.
+  /// Takes the status and the problem document of a refused search, and returns as take() does. If an earlier
+  /// search has been kept in `matches_`, its answer is the output, with a warning. A hybrid search that the
+  /// model did not ask for is repeated by words alone, unless the cause is an outage. Anything else is an
+  /// error.
   std::optional<result<std::string>> take_problem(unsigned status, std::string_view problem);
 
 private:
@@ -28,24 +32,30 @@ private:
     nearest,    ///< the nearest in meaning, since none is similar; they make one page, without facets
   };
 
-  /// None: the answer is the last one.
+  /// Returns the stage of the search that has to follow this answer, or nothing if the answer is the last
+  /// one.
   std::optional<stage> stage_after(std::string_view answer) const;
+  /// Returns the first hits of `answer` that are not in `matches_`, as a JSON array: at most five, and no
+  /// more than `limit_` leaves room for. Returns an empty string if there are none.
   std::string similar_hits(std::string_view answer) const;
-  /// `similar`: a JSON array of hits, or empty.
+  /// Returns the tool's output for an answer: the hits that fit on a page, total, facets, warnings and the
+  /// next offset. `similar` is a JSON array of hits to list apart, or empty. Returns an error if nothing was
+  /// found and the filter has a mistake, or if the facets are too large.
   result<std::string> output(std::string_view answer, std::string_view similar = {}) const;
 
   tool_arguments arguments_;
   std::uint64_t limit_ = arguments_.number("limit").value_or(0);
   std::uint64_t offset_ = arguments_.number("offset").value_or(0);
   std::string mode_ = "text";
-  bool has_query_ = false;
-  /// No mode is given, and the search has not been refused as a hybrid one.
+  bool has_query_ = false; ///< the query is neither blank nor "*"
+  /// The mode is hybrid only by default, since there is a query but neither a mode nor a sort order. Cleared
+  /// when the search is refused.
   bool tries_hybrid_ = false;
   stage stage_ = stage::matching;
-  /// The answer with the values that have all the words. It is dropped if even without the filter there is
-  /// none.
+  /// The answer of the stage `matching`, kept while further searches run. It is dropped if no value has all
+  /// the words, even without the filter.
   std::string matches_;
-  std::string fallback_; ///< why the hybrid search was refused
+  std::string fallback_; ///< a warning that says which search was refused, and why; empty: none was
 };
 
 } // namespace troupe::net

@@ -14,17 +14,22 @@ namespace troupe::net {
 /// required, since many models fill in all that a schema has.
 class tool_arguments {
 public:
-  /// Checks type, enum, minimum, maximum and required, and fills in defaults. Both texts are checked JSON.
+  /// Checks the arguments in `written` against the tool's input schema (type, enum, minimum, maximum,
+  /// required), and fills in defaults. Unknown and repeated arguments are refused, and the error's text is
+  /// meant for the model. A number is accepted for a string, and JSON within a string for any other type.
+  /// Precondition: both texts are valid JSON, except that `written` may be empty.
   static result<tool_arguments> read(std::string_view written, std::string_view schema);
 
-  /// Empty: it is not given.
+  /// Returns the argument as JSON, or an empty view if it is not given and has no default.
   std::string_view json(std::string_view name) const;
-  /// A string's characters, or the JSON of anything else.
+  /// Returns the characters of a string argument, or the JSON of any other. Returns nothing if json() is
+  /// empty.
   std::optional<std::string> text(std::string_view name) const;
+  /// Returns the argument as an unsigned integer, or nothing if it is absent or is not one. 5.0 counts as 5.
   std::optional<std::uint64_t> number(std::string_view name) const;
 
 private:
-  std::map<std::string, std::string, std::less<>> values_;
+  std::map<std::string, std::string, std::less<>> values_; ///< JSON, by name
 };
 
 } // namespace troupe::net

@@ -13,8 +13,8 @@ namespace troupe::net::etcd {
 
 using request_body = decltype(request::body);
 
-/// Has at most one request open at the node, and cancels it when the call is over. So a continuation may
-/// refer to the handler and to its members.
+/// The base of all handlers of etcd's methods. A handler may have at most one request of submit() open at the
+/// node, and cancels it when the call is over. So a continuation may refer to the handler and to its members.
 class handler : public rpc_handler {
 public:
   handler(etcd_context& context, rpc_call& call) : context_(context), call_(call) {}
@@ -26,19 +26,26 @@ public:
   frontend& front() const { return context_.front; }
   rpc_call& call() const { return call_; }
 
-  /// A request of this caller, within the call's time-out and the node's.
+  /// Returns a request with the credentials of the call. Its time-out is the smaller of the call's and the
+  /// node's, and starts anew for each request. Stale reads and status requests are marked as needing no
+  /// leader.
   request request_of(request_body body) const;
-  /// Throws bad_request if the command is invalid or too large.
+  /// Checks and encodes a command, and attaches the warnings about its values. Throws bad_request if it is
+  /// invalid or too large. The bound of a range may be one byte longer than the configured limit for keys.
   write_request write_of(const command& proposed) const;
 
+  /// Returns the command that grants a lease; with the id 0 the cluster chooses one. The lease is shared
+  /// (grant_lease::shared) if the feature level allows that.
   command granting(lease_id id, std::int64_t ttl_ms) const {
     return {{}, {}, grant_lease{id, ttl_ms, front().level() >= levels::shared_leases}};
   }
 
-  /// A request for a transaction that only reads.
+  /// Returns a request for a transaction that only reads. Throws as write_of() does.
   request reading(transaction txn, consistency mode = consistency::linearizable) const;
 
-  /// then(answer_body&) gets any answer, perhaps before this returns. It may throw bad_request.
+  /// Sends a request to the node, and calls then(answer_body&) with its answer or refusal, perhaps before
+  /// this returns. If `then` throws bad_request, the call ends with that status. `whole_answer` is as in
+  /// submit_options.
   template <class Then>
   void submit(request&& asked, Then then, bool whole_answer = false) {
     const auto id = front().submit(std::move(asked), {.whole_answer = whole_answer},
@@ -49,7 +56,8 @@ public:
                                    });
     if (front().is_open(id)) open_ = id;
   }
-  /// then(Result&) gets a successful answer. Any other ends the call.
+  /// Submits request_of(body), and calls then(Result&) if the answer is a success. Any other answer ends the
+  /// call with etcd's error for it.
   template <class Result, class Then>
   void ask(request_body body, Then then, bool whole_answer = false) {
     submit(
@@ -57,7 +65,9 @@ public:
         [this, then = std::move(then)](answer_body& got) mutable { then(expect<Result>(got)); },
         whole_answer);
   }
-  /// then(command_result&) gets all results: once the command is applied, an error would be a lie.
+  /// Proposes a command, and calls then(command_result&) once it is applied; any other outcome ends the call.
+  /// The results are not dropped for lack of memory, because an error would be false once the command is
+  /// applied. Throws as write_of() does.
   template <class Then>
   void apply(const command& proposed, Then then) {
     may_have_effect_ = true;
@@ -67,25 +77,32 @@ public:
   void apply(transaction txn, Then then) {
     apply(command{{}, {}, std::move(txn)}, std::move(then));
   }
-  /// then(command_result&) gets all results of a transaction that only reads.
+  /// Runs a transaction that only reads, and calls then(command_result&) with all its results. A failure, or
+  /// results that were dropped, end the call.
   template <class Then>
   void read(transaction txn, consistency mode, Then then) {
     submit(reading(std::move(txn), mode),
            [this, then = std::move(then)](answer_body& got) mutable { then(expect_whole(got)); });
   }
-  /// The answer if it is a success. Otherwise throws bad_request.
+  /// Returns the answer as a Result if it is a success. Otherwise throws bad_request with etcd's error for
+  /// it.
   template <class Result>
   Result& expect(answer_body& body) const {
     if (auto failure = failure_of(body)) throw bad_request{*std::move(failure)};
     return std::get<Result>(body);
   }
 
-  /// Likewise for a transaction that only reads, whose results may have been dropped.
+  /// Does what expect() does for a transaction that only reads. Also throws, with errors::busy, if its
+  /// results were dropped (command_result::truncated).
   command_result& expect_whole(answer_body& body) const;
 
+  /// Sets the cluster id, the member id, the term, and `revision` in etcd's numbering. The term is at least
+  /// 1.
   void fill_header(pb::ResponseHeader& header, revision_t revision) const;
+  /// Sends one response and leaves the call open. `rest`, if not null, holds further encoded fields of the
+  /// same message, which are not copied here.
   void send(const google::protobuf::Message& response, shared_bytes rest = nullptr);
-  /// Sends the one response of the call, with a header.
+  /// Fills in the header of the response, sends it as send() does, and finishes the call with OK.
   template <class Response>
   void respond(Response&& response, revision_t revision, const shared_bytes& rest = nullptr) {
     fill_header(*response.mutable_header(), revision);
@@ -94,11 +111,13 @@ public:
   }
 
 protected:
-  /// For streams: if the client has asked for it, the call ends when the leader is missing.
+  /// Arranges for a stream to end with errors::no_leader when the leader goes missing. Does nothing unless
+  /// the client has asked for that (rpc_metadata::requires_leader).
   void end_without_leader();
-  /// Throws bad_request, also if the client requires a leader that is missing.
+  /// Decodes a message of the client into `into`. Throws bad_request if the message is invalid or too large,
+  /// if there is no memory to decode it, or if the client requires a leader and that is missing.
   void parse(std::string_view bytes, google::protobuf::Message& into);
-  /// Ends the call if the action throws bad_request.
+  /// Runs the action. If that throws bad_request, ends the call with its status.
   template <class Action>
   void guarded(Action&& action) {
     try {
@@ -109,16 +128,21 @@ protected:
   }
 
 private:
+  /// Returns etcd's error for an answer, or nothing if it is a success. Overload becomes errors::busy, after
+  /// which clients retry, unless apply() has been called.
   std::optional<rpc_status> failure_of(const answer_body& body) const;
+  /// Raises etcd_context::compacted_by_client to what the answer reports, if that is a query_result.
   void note_compaction(const answer_body& body);
+  /// Reserves memory for the decoded form of a message, in place of that for the previous one. Small messages
+  /// are not counted. Throws bad_request if the message has too many parts or they do not fit.
   void charge_for_decoding(std::string_view bytes, const google::protobuf::Descriptor& type);
 
   etcd_context& context_;
   rpc_call& call_;
-  request_id open_ = 0;
-  std::size_t decoded_bytes_ = 0; ///< counted in the node's memory
-  bool needs_leader_ = false;
-  bool may_have_effect_ = false;
+  request_id open_ = 0;           ///< the open request of submit(); 0: none
+  std::size_t decoded_bytes_ = 0; ///< reserved by charge_for_decoding()
+  bool needs_leader_ = false;     ///< the call is registered with etcd_context::leader
+  bool may_have_effect_ = false;  ///< apply() has been called
 };
 
 /// The handler of a method with one request.
@@ -136,12 +160,15 @@ public:
   }
 
 protected:
+  /// Serves `request_`, which has been parsed. It may throw bad_request. The call stays open until the
+  /// handler finishes it, which may be after this returns.
   virtual void run() = 0;
 
   Request request_;
 };
 
-/// The handler of a method that needs no state but its request: void serve(handler&, const Request&).
+/// The handler of a method that needs no state but its request. It calls `serve`, a function void(handler&,
+/// const Request&). Both arguments live until the call is over.
 template <class Request, auto serve>
 class function_handler final : public unary_handler<Request> {
 public:
@@ -151,18 +178,20 @@ private:
   void run() override { serve(*this, this->request_); }
 };
 
-/// The cheapest read of a range: it shows the revisions of the history, and needs permission to read the
-/// range.
+/// Returns a query that only counts the keys of a range. It is the cheapest read that reports the newest and
+/// the compacted revision and checks the permission to read the range.
 inline range_query count_query(std::string start, std::string end) {
   return {.start = std::move(start), .end = std::move(end), .at = {}, .count = count_mode::only};
 }
 
-/// A read that shows only the revision. It needs permission to write some key, and none to read.
+/// Returns a read whose only purpose is the revision in its answer. It needs permission to write some key,
+/// and none to read.
 inline read_request revision_query(consistency mode) {
   return {lease_query{{lease_id{limits::lease_id_max}}, {}}, mode};
 }
 
-/// Brings etcd_context::compacted_by_client up to date, and calls then().
+/// Brings etcd_context::compacted_by_client up to date with a read, and then calls then(). If the read fails,
+/// the call ends instead.
 template <class Then>
 void learn_compaction(handler& h, consistency mode, Then then) {
   auto asked = h.request_of(revision_query(mode));

@@ -183,7 +183,6 @@ bool json_call::given_up() const {
   return status_ || gateway_.server(exchange_).client_has_left(exchange_.token, patience);
 }
 
-/// Once a stream has begun, the server watches the connection.
 void json_call::watch_client() {
   client_timer_ = front_.after(client_poll, [this] {
     if (output_ != output::not_begun) return;

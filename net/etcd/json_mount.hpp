@@ -16,8 +16,8 @@ class json_call;
 }
 
 struct etcd_mount_options {
-  bool at_http_port = true;
-  bool certificate_users = false; ///< a request without a token is that of the name in its certificate
+  bool at_http_port = true;       ///< false: the mount serves the etcd port
+  bool certificate_users = false; ///< a request without a token runs as the name in the client's certificate
 };
 
 class etcd_json_mount final : public http_mount {
@@ -30,8 +30,17 @@ public:
   void on_request(http_request&& request, const http_exchange& exchange) override;
 
 private:
+  /// Returns the credentials of a request: the token in its Authorization header, with or without "Bearer ",
+  /// or else, with `certificate_users`, the name in the client's certificate. Other schemes are ignored,
+  /// since they may be meant for a proxy.
   credentials sender_of(const http_request& request, const http_exchange& exchange) const;
+  /// Converts the JSON body to encoded messages, outside of the event loop if it is large, and goes on with
+  /// open(). Refuses a body of more than twice the largest message. `method` is an index into
+  /// etcd::all_methods().
   void call(std::size_t method, http_request&& request, const http_exchange& exchange);
+  /// Starts a json_call with the messages. Responds with an error instead if the body was invalid, a message
+  /// is too large, or a method that takes one request has several. For such a method an empty body counts as
+  /// {}.
   void open(std::size_t method, const rpc_metadata& metadata, result<std::vector<std::string>> messages,
             const http_exchange& exchange);
 
@@ -39,7 +48,7 @@ private:
   http_gateway& gateway_;
   std::shared_ptr<etcd_service> service_;
   etcd_mount_options options_;
-  std::map<std::uint64_t, std::unique_ptr<etcd::json_call>> calls_;
+  std::map<std::uint64_t, std::unique_ptr<etcd::json_call>> calls_; ///< the open calls, by number
   std::uint64_t last_call_ = 0;
 };
 

@@ -16,16 +16,19 @@ class leader_check {
 public:
   explicit leader_check(frontend& front) : front_(front) {}
 
-  /// The call must not be one that writes.
+  /// Watches a stream until remove(), which must come before the call is destroyed. The call must not be one
+  /// that writes.
   void add(rpc_call& stream);
   void remove(rpc_call& stream) { streams_.erase(&stream); }
 
 private:
+  /// Ends all streams with errors::no_leader if the leader is missing. Runs every 250 ms while there are
+  /// streams.
   void look();
 
   frontend& front_;
   std::set<rpc_call*> streams_;
-  timer next_; ///< null after a look that has left no streams
+  timer next_; ///< for the next look(); null if none is due
 };
 
 } // namespace troupe::net

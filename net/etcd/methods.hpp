@@ -8,14 +8,17 @@
 
 namespace troupe::net::etcd {
 
+/// Describes one method for both gRPC and JSON.
 struct method_row {
   rpc_method method;
-  std::string_view json_path; ///< after /v3/; empty: it has none
-  const google::protobuf::Message* request;
-  const google::protobuf::Message* response;
-  std::unique_ptr<rpc_handler> (*open)(etcd_context&, rpc_call&);
+  std::string_view json_path;                ///< what follows /v3/; empty: the method is served only as gRPC
+  const google::protobuf::Message* request;  ///< the default instance, which stands for the type
+  const google::protobuf::Message* response; ///< likewise
+  std::unique_ptr<rpc_handler> (*open)(etcd_context&, rpc_call&); ///< creates the handler of a call
 };
 
+/// Returns the row of a method that the class Handler serves. Handler::request_type is the type of its
+/// requests.
 template <class Handler, class Response>
 method_row row(rpc_method method, std::string_view json_path) {
   return {method, json_path, &Handler::request_type::default_instance(), &Response::default_instance(),
@@ -23,11 +26,14 @@ method_row row(rpc_method method, std::string_view json_path) {
             return std::make_unique<Handler>(context, call);
           }};
 }
+/// Returns the row of a method with one request and one response that the function `serve` answers (see
+/// function_handler).
 template <class Request, class Response, auto serve>
 method_row row(std::string_view path, std::string_view json_path) {
   return row<function_handler<Request, serve>, Response>(rpc_method{path}, json_path);
 }
 
+// These return the rows of one file each, for all_methods().
 method_row range_method();
 std::vector<method_row> write_methods();
 method_row watch_method();
@@ -39,10 +45,12 @@ std::vector<method_row> user_and_role_methods();
 method_row snapshot_method();
 std::vector<method_row> health_methods();
 
-/// In the order of etcd_service::methods().
+/// Returns the rows of all methods, in the order of etcd_service::methods().
 const std::vector<method_row>& all_methods();
 
-/// For a gRPC path or a JSON path (after /v3/) of etcd that is not served: names what does the job in troupe.
+/// Returns UNIMPLEMENTED, with the name of what does the job in troupe, for a known method of etcd that is
+/// not served. Returns nothing for other paths. `path` is a gRPC path, or a JSON path after /v3/. Prefixes
+/// are compared, so ask only about paths that are not in all_methods().
 std::optional<rpc_status> unimplemented(std::string_view path);
 
 } // namespace troupe::net::etcd

@@ -10,17 +10,20 @@
 namespace troupe::net::etcd {
 
 struct page_request {
-  std::string_view target;
-  credentials from = {};
-  /// There /health disregards NOSPACE: a load balancer must go on sending reads and deletions.
+  std::string_view target; ///< the path, with its query
+  credentials from = {};   ///< needed only for /metrics
+  /// At the HTTP port, /health disregards the alarm NOSPACE, because a load balancer must go on sending reads
+  /// and deletions.
   bool at_http_port = false;
 };
 using page_reply = std::function<void(http_response)>;
 
-/// Whether the path is that of the version or of a probe, which show no data and need no user.
+/// Returns whether the path is /version, /health, or /livez, /readyz or one below these two. They show no
+/// data and need no user.
 bool is_public_page(std::string_view path);
 
-/// Calls `reply` exactly once, perhaps before it returns. Other targets get 404.
+/// Answers a GET of a public page or of /metrics; other targets get 404. Calls `reply` exactly once, perhaps
+/// before it returns.
 void get_page(frontend& front, const page_request& asked, page_reply reply);
 
 } // namespace troupe::net::etcd

@@ -43,8 +43,6 @@ void queue_keys::owner::write(request&& asked, removable_key removable,
                      });
 }
 
-/// In the name of the node, because the call may have failed for its token. If the node stops, the key is
-/// left to its lease.
 void queue_keys::remove(std::list<entry>::iterator ended) {
   if (!ended->removal) {
     entries_.erase(ended);

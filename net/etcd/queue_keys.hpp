@@ -17,22 +17,27 @@ class queue_keys {
   struct entry;
 
 public:
-  /// Looks at the result of a write. Returns the key as it was written if the call may remove it, or else
-  /// null.
+  /// A function that examines the result of an applied write. It returns the key as it was written if the
+  /// call may remove it, and otherwise null.
   using removable_key = const key_value* (*)(const command_result&);
 
-  /// For the time of one call.
+  /// One call's claim to its key. The call's handler holds it for as long as it lives.
   class owner {
   public:
     explicit owner(queue_keys& all) : all_(all), entry_(all.entries_.emplace(all.entries_.end())) {}
     owner(const owner&) = delete;
     owner& operator=(const owner&) = delete;
-    /// Removes the key, also if a write that is under way makes it only later.
+    /// Removes the key if the last applied write allows that, unless keep() was called. If a write is still
+    /// open, its result is awaited first. A key that has been written again since then stays.
     ~owner();
 
-    /// One at a time. `then` is called, perhaps at once, unless the owner is gone.
+    /// Submits a write of the key, and notes from `removable` whether the key is to be removed in the end.
+    /// Calls `then` with the answer, perhaps at once, unless the owner is gone by then. The time-out of
+    /// `asked` is replaced by one hour, since a write that timed out could still create the key. Only one
+    /// write may be open at a time.
     void write(request&& asked, removable_key removable, std::function<void(answer_body&)> then);
-    /// The client is told that it is first, so the key stays.
+    /// Leaves the key in place when the owner is destroyed. Call it when the client is told that it is first
+    /// in the queue.
     void keep() { entry_->removal.reset(); }
 
   private:
@@ -44,16 +49,21 @@ public:
 
 private:
   struct entry {
-    std::optional<write_request> removal;
+    std::optional<write_request> removal;   ///< deletes the key if it is unchanged; none: nothing to remove
     std::function<void(answer_body&)> then; ///< set while a write is open
-    bool given_up = false;
+    bool given_up = false;                  ///< the owner is destroyed
     timer retry;
   };
 
+  /// Submits the entry's removal, if it has one, and then erases the entry. Retries during an outage or while
+  /// the disk is full. The node is the caller, because the call may have failed for its token. If the node
+  /// stops, the key is left to its lease.
   void remove(std::list<entry>::iterator ended);
 
   frontend& front_;
-  std::list<entry> entries_; ///< of open calls, and of those that were open when an outage began
+  /// One for each open call, and for each ended one whose write or removal is not complete, such as those
+  /// that were open when an outage began.
+  std::list<entry> entries_;
 };
 
 } // namespace troupe::net::etcd

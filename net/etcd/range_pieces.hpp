@@ -12,15 +12,17 @@ public:
   /// Smaller values are copied, which costs less than a piece.
   static constexpr std::size_t shared_value_bytes_min = 512;
 
-  /// Behind those added before.
+  /// Encodes the items as elements of the field `kvs`, after those added before.
   void add(const std::vector<key_value>& items);
 
+  /// Returns the encoded size of the items so far.
   std::size_t bytes() const { return bytes_; }
-  /// As message_piece::charge().
+  /// Returns the sum of message_piece::charge() over all pieces. The caller counts it in the memory budget.
   std::size_t charge() const { return charge_; }
 
-  /// The whole response, and then this is empty. `head`: a RangeResponse without keys, encoded; messages of
-  /// one type merge when they are joined.
+  /// Returns the pieces of the whole response, and leaves this object empty. `head` is an encoded
+  /// RangeResponse without keys, and becomes the first piece: protobuf merges messages of one type that are
+  /// concatenated.
   std::vector<message_piece> take(std::string head);
 
 private:

@@ -6,13 +6,15 @@
 
 namespace troupe::net::etcd {
 
-/// Lets a number of holders go on at a time, and the others in the order of their arrival. For one thread.
+/// An asynchronous counting semaphore: a fixed number of tickets hold a slot at a time, and the others wait
+/// in the order of their arrival. For one thread.
 class semaphore {
 public:
-  /// A slot, or the place in the queue for one. The semaphore outlives it.
+  /// Holds a slot, or a place in the queue for one, until it is destroyed. The semaphore must outlive it.
   class ticket {
   public:
-    /// `go` is called once, perhaps at once, and must destroy no ticket.
+    /// `go` is called once when the ticket gets its slot: within this constructor, or within the destructor
+    /// of another ticket. It must destroy no ticket.
     ticket(semaphore& of, std::function<void()> go)
         : of_(of), go_(std::move(go)), place_(of.waiting_.insert(of.waiting_.end(), this)) {
       of_.admit();
@@ -39,6 +41,7 @@ public:
   explicit semaphore(std::size_t slots) : free_(slots) {}
 
 private:
+  /// Gives a free slot to the first waiting ticket, if there are both.
   void admit() {
     if (free_ == 0 || waiting_.empty()) return;
     auto& next = *waiting_.front();

@@ -20,34 +20,39 @@ class Gauge;
 
 namespace troupe::net {
 
-/// A port on all addresses of a machine is reached where its peer port is.
+/// Returns the URL at which clients reach `port`, with https if `tls` is set. If the port listens on all
+/// addresses, the host is taken from the member's `peer` address.
 std::string url_for_clients(config::address port, const config::address& peer, bool tls);
 
 struct etcd_service_options {
   node_id self;
-  /// Of the configured members that have a gRPC port: "http://HOST:PORT" or "https://HOST:PORT".
+  /// The URLs of the configured members that have an etcd port: "http://HOST:PORT" or "https://HOST:PORT".
+  /// MemberList uses them for members whose status has no URL.
   std::map<node_id, std::string> grpc_urls = {};
   bool https = false; ///< the HTTP ports have TLS
+  /// The largest encoded request. Also the size of the fragments of a watch response.
   std::size_t request_bytes_max = std::size_t{1536} * 1024;
   std::size_t txn_operations_max = 128; ///< in each list of a transaction
-  write_reviewer review = {};
-  bool certificate_users = false;
-  bool values_on_disk = false;
+  write_reviewer review = {};     ///< finds warnings about written values, for the metrics; may be empty
+  bool certificate_users = false; ///< the etcd port takes the name in a client's certificate for a user
+  bool values_on_disk = false;    ///< values are read from disk, so a range takes memory for all its bytes
 };
 
 /// What the calls of one node share.
 struct etcd_context {
   frontend& front;
   etcd_service_options options;
-  prometheus::Gauge& watchers;
-  std::uint64_t member_id = 0;
-  /// The newest revision, in etcd's numbers, to which a client is known to have compacted. Every read
-  /// brings it up to date, from feature level 14 on.
+  prometheus::Gauge& watchers; ///< the number of open watches
+  std::uint64_t member_id = 0; ///< this node's, from etcd::member_id_of()
+  /// The newest revision, in etcd's numbering, to which a client is known to have compacted; 0: none.
+  /// troupe's own compactions do not count. From feature level 14 on, the answer to each query brings it up
+  /// to date.
   std::int64_t compacted_by_client = 0;
   leader_check leader{front};
-  /// Writes that may return many keys. Their results cannot be dropped, so their number bounds the memory.
+  /// Limits the open writes that may return many keys. Their results cannot be dropped, so their number
+  /// bounds the memory.
   etcd::semaphore wide_writes{16};
-  /// Leaves room for the logins of other protocols.
+  /// Limits the open Authenticate calls, to leave room for the logins of other protocols.
   etcd::semaphore logins{authenticator::open_max / 2};
   etcd::queue_keys queue_keys{front};
 };

@@ -11,7 +11,6 @@ request watch_stream::history_request(const watch_request& wanted, revision_t fr
   return asked;
 }
 
-/// Beside the requests of the stream. then(watch&, Result&) is not called if the watch ends before.
 template <class Result, class Then>
 void watch_stream::read_for(watch& one, request&& asked, Then then) {
   const auto id = one.id;
@@ -62,7 +61,6 @@ void watch_stream::follow_if_possible(watch& one, const query_result& history) {
       });
 }
 
-/// A client has compacted to this revision, so the values that it replaced are gone.
 void watch_stream::send_without_previous(watch& one, revision_t at) {
   auto asked = peek_of(one);
   std::get<watch_request>(asked.body).previous = false;
@@ -76,7 +74,6 @@ void watch_stream::send_without_previous(watch& one, revision_t at) {
   });
 }
 
-/// A watch from `first_kept` on would succeed.
 void watch_stream::end_compacted(std::int64_t id, revision_t first_kept, const std::string& reason) {
   auto response = response_for(id, announced_);
   response.mutable_header()->clear_revision();

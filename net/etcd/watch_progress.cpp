@@ -12,7 +12,6 @@ constexpr std::chrono::milliseconds progress_poll{2};
 
 } // namespace
 
-/// Answered at once.
 request watch_stream::peek_of(const watch& one) const {
   auto wanted = one.wanted;
   wanted.from = one.complete + 1;
@@ -37,7 +36,6 @@ void watch_stream::begin_progress() {
   });
 }
 
-/// The node says nothing about a quiet watch for seconds, so each one that is behind is asked about.
 void watch_stream::confirm_progress(std::int64_t from_id) {
   const auto behind = std::find_if(watches_.lower_bound(from_id), watches_.end(),
                                    [this](const auto& entry) { return entry.second.complete < *progress_; });

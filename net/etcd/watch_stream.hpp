@@ -14,8 +14,9 @@ namespace troupe::net::etcd {
 class watch_stream final : public handler {
 public:
   using request_type = pb::WatchRequest;
-  /// etcd waits ten minutes. But a client resumes from the last revision that it was told, and troupe keeps
-  /// five minutes of history.
+  /// How long a watch with `progress_notify` goes without events before the client is told its revision. etcd
+  /// waits ten minutes. But a client resumes from the last revision that it was told, and troupe keeps five
+  /// minutes of history.
   static constexpr std::chrono::seconds notify_interval{5};
 
   watch_stream(etcd_context& context, rpc_call& call) : handler(context, call) { end_without_leader(); }
@@ -26,74 +27,133 @@ public:
   void on_writable() override;
 
 private:
-  /// Of a response that refuses a watch, or is for all watches.
+  /// The watch id in a response that refuses a watch, or that is for all watches.
   static constexpr std::int64_t no_watch = -1;
 
+  /// Passes the updates of one watch of the front end, its feed, to on_update() and on_end().
   class sink;
   struct watch {
-    std::int64_t id = 0; ///< the client's
+    std::int64_t id = 0; ///< as the client knows it
     watch_request wanted;
     event_kinds kinds;
-    bool notify = false;
-    bool fragment = false;
-    bool is_before_all = false;    ///< its first revision is negative, which etcd takes for a compacted one
-    bool from_empty_store = false; ///< it begins at etcd's first revision
-    watch_id feed = 0;             ///< the front end's
-    revision_t created;            ///< the newest revision at that time
-    revision_t complete;           ///< the client has all events up to this revision
-    bool stalled = false;          ///< waits until the client has read more
-    std::optional<watch_update> held = {}; ///< events after the revision of a progress response to come
-    request_id reading = 0;                ///< open for it in place of a feed
+    bool notify = false;                   ///< the client has set `progress_notify`
+    bool fragment = false;                 ///< the client accepts large responses in fragments
+    bool is_before_all = false;            ///< its first revision is negative, which etcd treats as compacted
+    bool from_empty_store = false;         ///< it begins at etcd's first revision
+    watch_id feed = 0;                     ///< the watch of the front end that supplies its events
+    revision_t created;                    ///< the newest revision when the watch was created
+    revision_t complete;                   ///< the client has all events up to this revision
+    bool stalled = false;                  ///< its feed is not resumed until the client has read more
+    std::optional<watch_update> held = {}; ///< events after `progress_`, kept until end_progress()
+    request_id reading = 0;                ///< the open request of read_for(); 0: none
+    /// Since when its updates have had only events that `kinds` filters out.
     std::optional<frontend::clock::time_point> filtered_since = {};
 
-    /// For an update whose events are all filtered out: whether that has been so for notify_interval.
+    /// Notes an update whose events are all filtered out, and returns whether all updates have been so for
+    /// notify_interval.
     bool only_filtered_lately();
-    /// It begins at a revision that may not exist yet, so `complete` is none that the client may be told.
+    /// Returns whether the watch still waits for a first revision in the future, so that `complete` is beyond
+    /// `newest` and may not exist yet. The client must not be told such a revision.
     bool is_ahead_of(revision_t newest) const {
       return complete + 1 == wanted.from && complete > std::max(newest, created);
     }
   };
 
-  /// A linearizable read, or a stale one while the node has no quorum.
+  /// Submits a linearizable read, and calls `then` with the answer. Makes it a stale read if no leader is
+  /// known, or repeats it as one after an outage or a second without an answer.
   void read_newest(request asked, const std::function<void(answer_body&)>& then);
+  /// Begins a create request: reads the range's history, which checks the permission, and goes on with
+  /// begin(). A caller who is not authenticated or not permitted has the watch refused; other failures end
+  /// the stream.
   void create(const pb::WatchCreateRequest& asked);
+  /// Completes a create request: confirms the watch to the client and starts it, or ends it as compacted. A
+  /// watch with the id 0 gets the next free one. Refuses an empty range, keys that are too long, and an id
+  /// that is in use.
   void begin(watch&& next, const query_result& history);
+  /// Starts the feed of the watch, for the events after `complete`. Cancels the watch if the node has too
+  /// many.
   void follow(watch& one);
+  /// Answers a create request with a response that has both `created` and `canceled`, and completes the
+  /// request. The stream stays open.
   void refuse_creation(revision_t now, const std::string& reason);
+  /// Ends a watch at the client's request. An unknown id gets no response.
   void cancel(std::int64_t id);
+  /// Marks the client's current request as complete, and calls go_on().
   void request_done();
+  /// Lets the next request in, unless one is in progress or the call is congested. Finishes the call instead
+  /// if the client has closed its side and no watch is left.
   void go_on();
 
+  /// Sends the events of an update, or a progress notification if one is due, and resumes the feed. An update
+  /// that goes beyond `progress_` is passed to hold_back() instead.
   void on_update(watch& one, watch_update&& update);
+  /// Handles the end of a feed, or the refusal of a read for the watch. After a compaction it calls
+  /// check_history(). Events that cannot be sent end the watch as compacted, and a lost permission cancels
+  /// it. Any other refusal ends the whole stream.
   void on_end(watch& one, const answer_body& why);
+  /// Asks the feed for its next update. While the call is congested, marks the watch as stalled instead, and
+  /// on_writable() tries again.
   void resume(watch& one);
+  /// Sends encoded events in a response with the revision `complete`; sends nothing if they are empty. If the
+  /// client accepts fragments, events of more than `request_bytes_max` are split into several responses.
   void send_events(const watch& one, shared_bytes events);
+  /// Cancels the feed and the open read of a watch, and takes it out of the metric. Call it once for each
+  /// watch.
   void stop_feeding(const watch& one);
+  /// Removes the watch, which must exist, and sends `last` as its final response.
   void end(std::int64_t id, const pb::WatchResponse& last);
+  /// Returns a response with only the watch id and a header for `revision`. Raises `announced_` to that
+  /// revision.
   pb::WatchResponse response_for(std::int64_t id, revision_t revision);
 
+  /// Returns a read of the watched range that checks the permission and reports the newest and the compacted
+  /// revision. If `from` is compacted, it also asks for query_result::compacted_writes.
   request history_request(const watch_request& wanted, revision_t from, consistency mode) const;
+  /// Submits a read for one watch, which runs beside the client's requests, and calls then(watch&, Result&)
+  /// with the answer. A refusal goes to on_end() instead. Neither is called if the watch ends before.
   template <class Result, class Then>
   void read_for(watch& one, request&& asked, Then then);
+  /// Reads how much history this node has for the watch, and goes on with follow_if_possible().
   void check_history(watch& one);
+  /// Continues the watch after `complete` if it can be shown to miss no event, and otherwise ends it as
+  /// compacted. If its next revision is compacted, it can go on when its range has not been written since. It
+  /// can also go on, unless it wants previous values, when that revision is the newest or its puts are the
+  /// only such writes: these puts are then read from the keys and sent as events.
   void follow_if_possible(watch& one, const query_result& history);
+  /// Sends the events of revision `at` without previous values, and then starts the feed. A client has
+  /// compacted to this revision, so the values that it replaced are gone.
   void send_without_previous(watch& one, revision_t at);
+  /// Ends the watch with etcd's response for a compacted revision. `first_kept` is sent as
+  /// `compact_revision`: a watch from there on would succeed. `reason` may be empty.
   void end_compacted(std::int64_t id, revision_t first_kept, const std::string& reason);
 
+  /// Returns a request for the watch's events after `complete`, which the node answers at once, also without
+  /// a leader.
   request peek_of(const watch& one) const;
+  /// Begins a progress request: sets `progress_` to the newest revision, and goes on with confirm_progress().
+  /// The client gets no response if there is no watch, the read fails, or a watch begins in the future; it
+  /// then asks again.
   void begin_progress();
+  /// Checks that each watch with an id from `from_id` on has sent all events up to `progress_`, and then
+  /// sends the progress response. It asks the node about those that are behind, because the feed of a quiet
+  /// watch is silent for seconds. Gives up without a response if such a watch is stalled or reading, or if
+  /// asking fails.
   void confirm_progress(std::int64_t from_id);
+  /// Calls confirm_progress() after a short pause, in which a watch can catch up.
   void confirm_progress_soon(std::int64_t from_id);
+  /// Completes the progress request, answered or not, and sends the events that were held back.
   void end_progress();
+  /// Sends the events of the update up to `progress_`, and keeps the others in watch::held. The feed waits
+  /// until end_progress().
   void hold_back(watch& one, watch_update&& update);
 
   std::map<std::int64_t, watch> watches_;
-  std::vector<std::int64_t> stalled_;
-  std::int64_t next_id_ = 0;
-  revision_t announced_; ///< the newest revision in a header so far
-  bool busy_ = false;    ///< with a request
+  std::vector<std::int64_t> stalled_; ///< the ids of the watches that wait for on_writable()
+  std::int64_t next_id_ = 0;          ///< where the search for a free watch id begins
+  revision_t announced_;              ///< the newest revision in a header so far
+  bool busy_ = false;                 ///< a request of the client is in progress
   bool half_closed_ = false;
-  std::optional<revision_t> progress_; ///< of the progress response to come
+  std::optional<revision_t> progress_; ///< the revision of the progress response that is being prepared
   timer progress_timer_;
 };
 

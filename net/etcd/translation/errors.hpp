@@ -34,7 +34,8 @@ inline constexpr known_error future_revision{out_of_range,
                                              "etcdserver: mvcc: required revision is a future revision"};
 inline constexpr known_error no_space{resource_exhausted, "etcdserver: mvcc: database space exceeded"};
 inline constexpr known_error too_many_requests{resource_exhausted, "etcdserver: too many requests"};
-/// Clients repeat a call after UNAVAILABLE, but not if it has the text of the error before.
+/// Reports overload so that clients retry. They repeat a call after UNAVAILABLE, but not if it has the text
+/// of too_many_requests.
 inline constexpr known_error busy{unavailable, "this node is overloaded; try again"};
 inline constexpr known_error client_gone{cancelled, "the client has closed its side of the connection"};
 inline constexpr known_error lease_not_found{not_found, "etcdserver: requested lease not found"};
@@ -73,17 +74,23 @@ inline constexpr known_error leader_missing{unknown, "\"leader\" field must be p
 
 } // namespace errors
 
-/// Thrown for a request that cannot be translated; it ends the call. Nothing has been submitted.
+/// Thrown within a handler to end the call with this status: for a request that cannot be translated, or for
+/// an answer of the node that is a failure. handler::guarded() catches it.
 struct bad_request {
   rpc_status status;
 };
 
-/// Whether the same request may succeed at this node when the cluster is well again.
+/// Returns whether the same request may succeed at this node when the cluster is well again. That includes
+/// time-outs and unknown outcomes, after which a write may have been applied.
 bool is_outage(const refusal& why);
 
+/// Returns etcd's error for a refusal. `from`, the credentials of the request, selects the error for an
+/// unauthenticated caller: an invalid token, a certificate that is not accepted, or no user at all.
 rpc_status status_of(const refusal& why, const credentials& from);
-/// Precondition of these two: the outcome is no success.
+/// Returns etcd's error for the outcome of a command, or one with troupe's own text if etcd has none.
+/// Precondition: the outcome is not a success.
 rpc_status status_of(outcome code);
+/// Does the same for the outcome of a read, with the same precondition.
 rpc_status status_of(query_outcome code);
 
 } // namespace troupe::net::etcd

@@ -12,16 +12,20 @@
 
 namespace troupe::net::etcd {
 
-/// Messages in one request body.
+/// The most messages in one request body.
 inline constexpr std::size_t json_messages_max = 10'000;
 
-/// The JSON objects of a body, one after the other, as encoded messages of this type.
+/// Reads the JSON objects of a body, which follow one another, and returns them as encoded messages of this
+/// type. A blank body has none. Fails with errc::too_large if there are more than json_messages_max, and with
+/// errc::invalid_argument if one is invalid.
 ///
 /// Unknown fields are ignored, but unknown names of an enum and bad base64 are errors. protobuf's own reader
 /// cannot do both, and would silently compare a version in place of a misspelt target.
 result<std::vector<std::string>> read_json_messages(std::string_view body,
                                                     const google::protobuf::Message& type);
 
+/// Converts an encoded message of this type to JSON, with the field names of rpc.proto. Fails with
+/// errc::invalid_argument if protobuf cannot print it. Any thread may call it.
 result<std::string> json_of_message(const std::string& encoded, const google::protobuf::Message& type);
 
 } // namespace troupe::net::etcd

@@ -7,13 +7,15 @@
 
 namespace troupe::net::etcd {
 
-/// Appends what precedes the bytes of a field whose number is below 16.
+/// Appends the tag and the length of a length-delimited protobuf field with `bytes` bytes of content.
+/// Precondition: the field's `number` is below 16.
 void append_field_head(std::string& out, int number, std::size_t bytes);
 
-/// Meant to be used again, since its message keeps its memory.
+/// Use one object for many items, since it keeps its buffers between calls.
 class key_value_field {
 public:
-  /// Appends a field of type KeyValue up to its value, whose bytes have to follow.
+  /// Appends `item` as the field `number`, of type KeyValue, except for the bytes of its value. The caller
+  /// must put these directly after it. Precondition: `number` is below 16.
   void append_head(std::string& out, int number, const key_value& item);
 
 private:

@@ -8,20 +8,32 @@
 
 namespace troupe::net::etcd {
 
-/// `compacted`: as etcd_context::compacted_by_client.
+/// Translates a range request; the operation always counts the keys. `compacted` is
+/// etcd_context::compacted_by_client. A revision below it is replaced by troupe's revision 0, so that the
+/// node refuses the read as compacted.
 range_operation range_of(const pb::RangeRequest& asked, std::int64_t compacted);
+/// Returns a put whose media type is derived from the value. The lease 0 means none, and a negative one
+/// throws. The key is not checked.
 put_operation put_of(const std::string& key, std::string_view value, std::int64_t lease);
+/// Translates a put. With `ignore_value` it becomes a touch_operation.
 operation operation_of(const pb::PutRequest& asked);
+/// Translates a deletion of a range, or of one key if `range_end` is empty.
 operation operation_of(const pb::DeleteRangeRequest& asked);
+/// Translates a transaction. `operations_max` bounds each of its three lists; a nested transaction gets what
+/// the longest list of its parent leaves. Also throws if it is nested more than 30 deep or writes a key
+/// twice. `compacted` is as for range_of().
 transaction transaction_of(const pb::TxnRequest& asked, std::int64_t compacted, std::size_t operations_max);
-/// Holds if the key was created at this revision of etcd; 0: if it is absent.
+/// Returns a comparison that holds if the key was created at `revision`, in etcd's numbering. With 0 it holds
+/// if the key is absent.
 compare created_at(const std::string& key, std::int64_t revision);
 
-// All but the header of the response.
+// These fill a response, except for its header, from the result of the translated request.
+
 void fill(pb::RangeResponse& to, const pb::RangeRequest& asked, const operation_result& from);
 void fill(pb::PutResponse& to, const operation_result& from);
 void fill(pb::DeleteRangeResponse& to, const operation_result& from);
-/// Precondition: the result is not `truncated`.
+/// Also sets the revision in the header of each operation's response. Precondition: the result is not
+/// `truncated`.
 void fill(pb::TxnResponse& to, const pb::TxnRequest& asked, const command_result& from);
 
 } // namespace troupe::net::etcd

@@ -18,11 +18,12 @@ namespace pb = etcdserverpb;
 inline constexpr std::string_view server_version = "3.5.30";
 inline constexpr std::string_view cluster_version = "3.5.0";
 
-/// An empty troupe is at revision 0 and an empty etcd at 1, where 0 means "none".
+/// Converts a revision to etcd's numbering, which is one higher: an empty troupe is at revision 0, and an
+/// empty etcd at 1, because 0 means "none" there.
 constexpr std::int64_t to_etcd(revision_t revision) {
   return static_cast<std::int64_t>(revision.value) + 1;
 }
-/// Precondition: the revision is positive.
+/// Converts a revision of etcd to troupe's numbering. Precondition: it is positive.
 constexpr revision_t from_etcd(std::int64_t revision) {
   return revision_t{static_cast<std::uint64_t>(revision - 1)};
 }
@@ -30,12 +31,14 @@ constexpr revision_t from_etcd(std::int64_t revision) {
 constexpr std::int64_t to_etcd(lease_id lease) {
   return static_cast<std::int64_t>(lease.value);
 }
-/// No lease has the id that a negative number becomes.
+/// Converts a lease id of etcd. A negative one becomes an id that no lease has.
 constexpr lease_id lease_of(std::int64_t id) {
   return lease_id{static_cast<std::uint64_t>(id)};
 }
 
-/// The end of the range as troupe has it: exclusive, and empty for none.
+/// Returns the exclusive end of the range that etcd writes as `key` and `range_end`. An empty `range_end`
+/// means that one key. A zero byte means no upper bound, for which the result is empty. If `range_end` is not
+/// above `key`, returns `key`, which makes the range empty.
 inline std::string end_of_range(const std::string& key, const std::string& range_end) {
   if (range_end.empty()) return {key.c_str(), key.size() + 1}; // with the zero byte
   if (range_end == std::string_view{"\0", 1}) return {};
@@ -51,7 +54,8 @@ inline void fill(pb::KeyValue& to, const key_value& from, bool with_value = true
   to.set_lease(to_etcd(from.lease));
 }
 
-/// etcd numbers its members. All nodes derive the same number from a name (FNV-1a).
+/// Returns the numeric member id that etcd's clients see for a node's name. It is the name's FNV-1a hash, so
+/// all nodes agree on it.
 constexpr std::uint64_t member_id_of(std::string_view name) {
   return fnv1a(name);
 }

@@ -9,37 +9,46 @@
 namespace troupe {
 
 struct embedder_options {
-  embedding_model model; ///< of the cluster file; the leader makes it the cluster's model
-  /// Whether this model may replace vectors that clients brought, and whether provider `none` may replace a
-  /// model.
+  /// The model that the configuration file names. The leader makes it the cluster's model.
+  embedding_model model;
+  /// Whether this model may replace vectors that clients brought or a later version of itself, and whether
+  /// provider `none` may replace a model.
   bool replace = false;
-  /// Nobody has chosen this model, so a cluster that has data or another model stays as it is.
+  /// True if the model is a default that nobody has chosen. A cluster that has data or another model then
+  /// stays as it is.
   bool only_for_new_cluster = false;
-  bool cluster_is_new = false; ///< it forms in this run; the first writes may come before its model
-  search::index_scope scope;   ///< values outside it are skipped
+  /// True if the cluster forms in this run of the node. It then counts as new even if writes come before its
+  /// model.
+  bool cluster_is_new = false;
+  search::index_scope scope; ///< values outside it are skipped
+  /// The most values in one batch, before embedding_pace::batch_scale() multiplies it.
   std::size_t batch_values = 16;
-  std::size_t batch_bytes = std::size_t{256}
-                            << 10; ///< of values in one batch; a single larger value is a batch
-  /// Into so many requests a batch may be divided; it then has that many times the values and bytes.
+  /// The most bytes of values in one batch, scaled likewise. A single larger value is a batch of its own.
+  std::size_t batch_bytes = std::size_t{256} << 10;
+  /// The most parallel requests into which a batch is divided. The batch grows by the same factor.
   std::size_t threads = 1;
   /// A value that was tried alone and refused this many times is marked as failed.
   unsigned tries_max = 5;
-  std::int64_t pause_ms = 1'000;       ///< after an outage, a refusal, or a batch that was not applied
-  std::size_t sync_writes_max = 1'024; ///< writes that are being embedded before they are proposed
+  std::int64_t pause_ms = 1'000; ///< after an outage, a refusal, or a batch that was not applied
+  /// The most writes that may wait for their vectors before they are proposed (`embed=sync`).
+  std::size_t sync_writes_max = 1'024;
   std::size_t sync_bytes_max = std::size_t{32} << 20; ///< commands and texts of all these writes
-  std::size_t sync_texts_max = 256;              ///< of one such write
+  std::size_t sync_texts_max = 256;                   ///< texts to embed in one such write
+  /// Such a write is refused if its command, with the vectors, is larger than this.
   std::size_t command_bytes_max = limits::command_bytes_max;
-  /// The node's steady clock in milliseconds; null: the time is that of the last tick.
+  /// Returns the node's steady clock in milliseconds. If it is null, the time is that of the last tick.
   std::function<std::int64_t()> now_ms = {};
-  /// While values wait, it sends itself ticks at most so often; then a tick a second is enough. 0: it does
-  /// not.
+  /// While values wait, the embedder sends itself ticks with at least this interval, so that one tick a
+  /// second from outside is enough. 0: it sends none.
   std::int64_t own_tick_ms = 0;
-  /// Receives the outcomes of a batch and how long it took; must not block.
+  /// Is called after each batch with the numbers of values that were embedded and that were marked as failed,
+  /// and with its duration. Must not block.
   std::function<void(std::uint64_t embedded, std::uint64_t failed, double seconds)> report =
       [](std::uint64_t, std::uint64_t, double) {};
-  std::vector<model_worker> write_workers =
-      {};                        ///< for writes that wait for their vectors; the embedder adds its own
-  std::string model_advice = {}; ///< It ends the refusal of a write that lacks a model.
+  /// The workers that embed writes before they are proposed, one for each model. The embedder adds the one
+  /// for `model`.
+  std::vector<model_worker> write_workers = {};
+  std::string model_advice = {}; ///< appended to the refusal of a write that lacks a model
 };
 
 } // namespace troupe

@@ -15,17 +15,22 @@ public:
   explicit embedding_pace(const embedder_options& options) : options_(options) {}
 
   std::int64_t now_ms() const { return now_ms_; }
+  /// Advances the clock. An earlier time is ignored.
   void time_passed(std::int64_t now_ms) { now_ms_ = std::max(now_ms_, now_ms); }
 
   bool is_paused() const { return now_ms_ < resume_ms_; }
+  /// Pauses for `ms` from now, in place of any current pause. So 0 ends a pause.
   void pause_for(std::int64_t ms) { resume_ms_ = now_ms_ + ms; }
-  /// Returns the time for which the embedder has to send itself a tick, unless one is on its way.
+  /// Returns the time at which the embedder has to send itself a tick, which is not before the end of a
+  /// pause, and counts that tick as sent. Returns nothing if one is on its way, or if own ticks are turned
+  /// off.
   std::optional<std::int64_t> next_own_tick() {
     if (options_.own_tick_ms == 0 || now_ms_ < own_tick_due_ms_) return std::nullopt;
     return own_tick_due_ms_ = std::max(resume_ms_, now_ms_ + options_.own_tick_ms);
   }
 
-  /// Call before a batch, with the newest revision. Returns whether it has paused for the sake of writes.
+  /// Begins the rest that the workers have asked for if there were writes since the last call, and returns
+  /// whether it did. Otherwise that rest is dropped. Call it before each batch, with the newest revision.
   bool gives_way(revision_t newest) {
     const auto rest_ms = std::exchange(rest_ms_, 0);
     are_writes_ = std::exchange(written_, newest) != newest;
@@ -33,22 +38,25 @@ public:
     pause_for(rest_ms);
     return true;
   }
-  /// A worker asks for this rest after its part of a batch.
+  /// Notes the rest that a worker asks for after its part of a batch. The longest one counts.
   void rest_for(std::int64_t ms) { rest_ms_ = std::max(rest_ms_, ms); }
+  /// Halves threads() if there were writes and a worker has asked for a rest. Otherwise adds one thread, up
+  /// to the number in the options.
   void batch_ended() {
     threads_ = are_writes_ && rest_ms_ > 0 ? (threads_ + 1) / 2 : std::min(threads_ + 1, options_.threads);
   }
 
-  /// These are fewer than the options allow while writes need the cores.
+  /// Returns into how many parallel requests the next batch is divided. That starts at 1, and stays below the
+  /// number in the options while writes need the cores.
   std::size_t threads() const { return threads_; }
-  /// A batch is so many times as large as the options say. Between two batches all threads wait for the log,
-  /// so they are long while there are no writes to give way to.
+  /// Returns the factor on the batch size of the options. Between two batches all threads wait for the log,
+  /// so batches of several threads are larger while there are no writes to give way to.
   std::size_t batch_scale() const {
     constexpr std::size_t without_writes = 4;
     return threads_ * (are_writes_ || threads_ == 1 ? 1 : without_writes);
   }
 
-  /// Allows one warning a minute, since an endpoint may be unavailable for long.
+  /// Returns true at most once a minute. This limits warnings, since an endpoint may be unavailable for long.
   bool may_warn() {
     if (now_ms_ < next_warning_ms_) return false;
     next_warning_ms_ = now_ms_ + 60'000;
@@ -59,12 +67,12 @@ private:
   const embedder_options& options_;
   std::int64_t now_ms_ = 0;
   std::int64_t own_tick_due_ms_ = 0;
-  std::int64_t resume_ms_ = 0;
-  std::int64_t rest_ms_ = 0;
+  std::int64_t resume_ms_ = 0; ///< when the pause ends
+  std::int64_t rest_ms_ = 0;   ///< the longest rest that was asked for since gives_way()
   std::int64_t next_warning_ms_ = 0;
   std::size_t threads_ = 1;
-  bool are_writes_ = false; ///< There were some before the last batch.
-  revision_t written_;      ///< This was the newest write when the last batch began.
+  bool are_writes_ = false; ///< the last call of gives_way() saw a new revision
+  revision_t written_;      ///< the newest revision at that call
 };
 
 } // namespace troupe

@@ -64,7 +64,6 @@ void index_backlog::widen(losses& all, const std::string& first, const std::stri
   keys.before = older(keys.before, before);
 }
 
-/// No queue may keep a change of a lost key, so the changes within these ranges are dropped from all of them.
 void index_backlog::lose(losses all) {
   if (all.empty()) return;
   std::vector<key_ranges::range> ranges;
@@ -98,7 +97,6 @@ void index_backlog::lose_if(
   lose(std::move(all));
 }
 
-/// Loses all changes of one queue, in a time that does not grow with their number.
 void index_backlog::lose_queue(change_queue& queue) {
   losses all;
   queue.each_run([this](std::string_view key) { return end_of_section(section_of(key)); },
@@ -249,7 +247,6 @@ earlier_progress index_backlog::oldest_of(const key_ranges& keys) const {
   return oldest;
 }
 
-/// Values may wait for their vectors again, so the vector revisions may have gone back since then.
 index_progress index_backlog::capped(const earlier_progress& oldest) const {
   if (!oldest) return *fetched_;
   auto then = *oldest;

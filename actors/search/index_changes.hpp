@@ -11,9 +11,13 @@ namespace troupe {
 struct index_changes {
   search::catalog& index;
   indexing_meter& memory;
-  search::catalog_loader* loader = nullptr; ///< Not null: it has `index`, and is told of every value.
+  /// Set while a saved text index is compared with the key space. The loader then owns `index`, and every
+  /// value is put through it.
+  search::catalog_loader* loader = nullptr;
 
-  /// Takes the values. False: the memory has run out midway.
+  /// Applies the changes to the index, and moves their values out of them. Without a loader, a value that is
+  /// indexed at the same mod revision is not indexed again. Vectors that cannot be added are logged and left
+  /// out. Returns false if the memory has run out; only some of the changes are applied then.
   bool put_all(std::span<storage::key_change> changes) const;
 };
 

@@ -200,7 +200,6 @@ void index_follower::after_indexing() {
   if (is_quiet && updates_.next_scan()) pull_changes(false);
 }
 
-/// `keeps` and `scan`: what the request for this batch has asked for.
 void index_follower::receive(storage::change_batch& batch, bool keeps,
                              const std::optional<planned_scan>& scan) {
   // Another model can decide whether there is anything to index.

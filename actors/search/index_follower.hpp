@@ -18,99 +18,151 @@
 
 namespace troupe {
 
+/// Belongs to the indexer. "Follower" refers to the key space, and not to the role in Raft. A pull is one
+/// request to the storage actor for changes.
 class index_follower {
 public:
   /// advanced() is called when the index may have become fresh enough for a search.
   index_follower(indexer_context& context, saved_indexes& saved, storage_actor storage,
                  std::function<void()> advanced);
 
-  /// Starts over with an empty index.
+  /// Replaces the index with an empty one and begins to build it, from the saved files if they can be used.
+  /// Answers to earlier requests are ignored from now on.
   void start();
+  /// Does what is due by time: starts over after a failure, ends a rest, or stops waiting for the log.
+  /// `searches_wait` says whether searches wait for the index; that shortens the wait for the log, and counts
+  /// as note_search().
   void on_tick(bool searches_wait);
-  /// Call about once a second.
+  /// Pulls changes if the follower is idle, drops the indexes if a snapshot needs their memory, and rebuilds
+  /// them when a shortage of memory is over. Call it about once a second.
   void tend();
-  /// A search has come or still waits: ends a rest, and brings an index without documents up to date.
+  /// Notes that a search has come or still waits. Pulls changes at once if the follower rests or is idle, and
+  /// prevents rests for a second.
   void note_search();
-  /// Keeps the newer table.
+  /// Replaces access() with this table if it is newer.
   void note_access(const storage::access_table& access);
 
-  /// A search has ended a rest. Even stale ones wait for that pull.
+  /// Returns whether the pull with which a search has ended a rest is still unanswered. Even stale searches
+  /// wait for that pull.
   bool is_refreshing() const;
-  /// Whether the index is still being compared with a snapshot that has replaced the state.
+  /// Returns whether the index is still being compared with a snapshot that has replaced the state.
   bool follows_snapshot() const { return context_.progress.applied < marks_.snapshot; }
-  /// As index_updates::resume().
+  /// Continues to index the queues that were held back for a search; see index_updates::resume().
   void resume() { updates_.resume(); }
+  /// Returns whether the indexes are given up for lack of memory.
   bool lacks_memory() const { return memory_.is_short(); }
-  /// While the index is complete, it is not older than any document.
+  /// Returns the newest known permissions. While the index is complete, they are not older than any document.
   const storage::access_table& access() const { return access_; }
   const storage::embedding_state& embedding() const { return embedding_; }
+  /// Returns the state of the index and of embedding. The caller adds the numbers of documents and vectors.
+  /// While memory is lacking, the index is reported as not ready, with revisions of 0.
   search_status status() const;
-  /// Tells node_memory.
+  /// Reports the sizes of the text index and the vector index to node_memory.
   void publish(const search::engine::sizes& size) const;
 
 private:
-  /// The next tick starts over.
+  /// A request to the storage actor has failed. The next tick starts over.
   struct failed {};
-  /// The log is not applied as far as the saved text index, or as indexer_options::log_replayed.
+  /// The follower waits until the log is applied as far as the saved text index, and as far as
+  /// indexer_options::log_replayed.
   struct awaiting_log {
-    bool has_file = false;
-    std::optional<storage::change_batch> position = {}; ///< without items
-    std::int64_t since_ms = 0;
+    bool has_file = false;                              ///< there is a saved text index to load
+    std::optional<storage::change_batch> position = {}; ///< the last answer of storage, without items
+    std::int64_t since_ms = 0;                          ///< when that answer came
   };
   /// The saver reads the text index.
   struct loading {};
-  /// It puts the values of a read view.
+  /// The follower puts the values of a read view into the index.
   struct scanning {
     std::shared_ptr<search::catalog_loader> loader; ///< null: the index is built from nothing
   };
-  /// It has asked storage for changes, or waits at the gate with a batch that changes the settings.
+  /// The follower has asked storage for changes, or holds a batch that has to wait for the index worker or,
+  /// if it changes the settings, at the gate.
   struct pulling {
-    bool refreshes = false;
-    bool waits = false; ///< Storage answers only when something has changed.
+    bool refreshes = false; ///< This pull has ended a rest for a search.
+    bool waits = false;     ///< Storage answers only when something has changed.
   };
-  /// Nobody searches, so it lets writes gather.
+  /// Nobody searches, so the follower lets writes gather before the next pull.
   struct resting {
     std::int64_t until_ms = 0;
   };
-  /// The index has no documents, and follows only when it is asked something.
+  /// The index keeps no documents, so the follower pulls only for a search and in tend().
   struct idle {};
   using phase = std::variant<failed, awaiting_log, loading, scanning, pulling, resting, idle>;
 
   /// Wraps a callback, which is dropped if the follower has started over meanwhile.
   template <class... Arguments, class Callback>
   auto in_this_start(Callback callback);
-  /// Asks storage, and calls then(catalog&, Answer&) as a change of the index that is being built.
+  /// Sends a request to the storage actor, and calls then(catalog&, Answer&) as a change of the index that is
+  /// being built. Calls fail() on an error or timeout. Does neither if the follower has started over.
   template <class Answer, class Request, class Then>
   void ask(Request request, caf::duration timeout, Then then);
 
+  /// Sends `next`, and asks again until the log is applied as far as indexer_options::log_replayed and
+  /// `saved`, the log index of the saved text index (none: there is no file). Removes a file that is ahead of
+  /// the log.
   void await_log(std::optional<index_t> saved, changes_request next);
+  /// Ignores any open request for the log, and goes on to load the saved text index or, without a file, to
+  /// scan.
   void end_wait_for_log(bool has_file, const storage::change_batch& position);
+  /// Has the saver load the text index with the collections of `position`, and then scans. Scans without the
+  /// file if that is too large or cannot be read. Gives up the indexes if the memory runs out meanwhile.
   void load_text(const storage::change_batch& position);
+  /// Logs `why`, removes the saved text index, and builds the index from nothing.
   void scan_without_file(const std::string& why);
+  /// Begins the scan: opens a read view, takes over its model and collections, and loads the saved vector
+  /// graph. `from_file` has the loaded text index, or is null. No values are read if the index keeps no
+  /// documents.
   void open_view(std::shared_ptr<search::catalog_loader> from_file);
+  /// Indexes the remaining values of the read view, a batch at a time, then closes it and ends the scan.
+  /// Gives up the indexes if the memory runs out, and fails if the view has expired.
   void pull_items(std::uint64_t view);
-  /// The next tick starts over.
+  /// Abandons the current phase, so that the next tick starts over.
   void fail();
+  /// Finishes a loaded text index, in steps, and makes it the index. Then begins to pull changes.
   void end_scan();
+  /// Returns the loader of the saved text index during a scan that has one, and otherwise null.
   search::catalog_loader* loader() const;
+  /// Asks storage for the next changes, and for the next portion of a scan if one is due. The answer to any
+  /// earlier pull is ignored. `refreshes`: a search has ended a rest, so storage must answer at once.
   void pull_changes(bool refreshes);
+  /// Handles the answer to a pull, and passes it to follow(). If it changes the model or the collections, or
+  /// drops vectors, that is first applied at the gate. `keeps` is keeps_documents() at the time of the
+  /// request, and `scan` what that asked for. Starts over if the batch changes keeps_documents().
   void receive(storage::change_batch& batch, bool keeps, const std::optional<planned_scan>& scan);
+  /// Applies the model, the collections and the dropped vectors of a batch to the index and the backlog.
   void use_settings(search::catalog& index, const storage::change_batch& batch);
+  /// Adds a batch to the backlog, and then pulls again, rests or becomes idle. `keeps` and `scan` are as in
+  /// receive().
   void follow(storage::change_batch& batch, bool keeps, const std::optional<planned_scan>& scan);
+  /// Takes over the embedding counters of a batch, and its vector revisions: lower ones always, higher ones
+  /// only if the batch is complete. Calls indexer_options::on_embeddings_retry after a retry_embeddings
+  /// command.
   void note_vectors(storage::change_batch& batch);
-  /// Call when changes have been fetched or indexed.
+  /// Publishes the progress and calls advanced(). Also drops the vectors of the loaded graph that no change
+  /// can adopt any more. Call it when changes have been fetched or indexed.
   void progress_changed();
-  /// As progress_changed(). Also asks for the next values of a scan, if it waits for changes only.
+  /// Calls progress_changed(). Also asks for the next portion of a scan, if one is due and the follower only
+  /// waits for changes, rests or is idle.
   void after_indexing();
+  /// Switches the index to this model, and resets the vector revision of the backlog. If the index cannot
+  /// keep vectors of the model, that is only logged.
   void use_model(search::catalog& index, const storage::embedding_state& embedding);
+  /// Starts over without indexes, for lack of memory. Removes the saved text index if it was being loaded,
+  /// unless the memory is needed for a snapshot. Does nothing if the index keeps no documents anyway.
   void give_up_indexes();
+  /// Sets indexer_context::progress from the backlog, and reports it to node_memory. It stays zero until all
+  /// keys have reached the first complete batch.
   void publish_progress();
 
+  /// Returns whether the vector index is enabled, and the cluster or a collection has a model.
   bool keeps_vectors(const embedding_model& model, const collection_table& collections) const;
-  /// Whether the configuration and these models give the index anything to contain.
+  /// Returns whether the index has anything to contain: it has a text index or keeps_vectors(), and memory is
+  /// not lacking.
   bool keeps_documents(const embedding_model& model, const collection_table& collections) const;
   bool keeps_documents() const { return keeps_documents(embedding_.model, collections()); }
   index_memory::settings index_settings() const { return {collections().version(), embedding_.id}; }
+  /// Returns the collections of the index that is being loaded, or else those of the current one.
   const collection_table& collections() const {
     return (context_.loading ? *context_.loading : context_.index()).table();
   }
@@ -125,22 +177,22 @@ private:
   index_updates updates_;
 
   phase phase_;
-  std::uint64_t starts_ = 0;
-  std::uint64_t pulls_ = 0;
-  storage::feed_position position_;
-  index_progress fetched_; ///< as of the last complete batch
+  std::uint64_t starts_ = 0;        ///< changes when open callbacks become obsolete; see in_this_start()
+  std::uint64_t pulls_ = 0;         ///< the number of the only pull whose answer counts
+  storage::feed_position position_; ///< where the next pull goes on
+  index_progress fetched_;          ///< as of the last complete batch
   storage::embedding_state embedding_;
   storage::access_table access_;
   std::uint64_t unembedded_ = 0; ///< values that wait for their vector, cluster-wide
   std::uint64_t given_up_ = 0;   ///< values that are marked as failed, cluster-wide
-  std::uint64_t retries_ = 0;    ///< as in the last batch
-  /// Places in the log that the index has to reach with all keys.
+  std::uint64_t retries_ = 0;    ///< change_batch::retries of the last batch
+  /// Positions that the index has to reach with all keys.
   struct log_marks {
-    std::optional<index_t> ready;           ///< that of the first complete batch
-    index_t snapshot;                       ///< that of the last batch after an installed snapshot
+    std::optional<index_t> ready;           ///< the end of the first complete batch
+    index_t snapshot;                       ///< the end of the last batch that reported a snapshot
     std::optional<revision_t> adopts_until; ///< Changes up to here may adopt vectors of the loaded graph.
   } marks_;
-  std::optional<std::int64_t> searched_ms_;
+  std::optional<std::int64_t> searched_ms_; ///< the time of the last note_search()
 };
 
 } // namespace troupe

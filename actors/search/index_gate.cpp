@@ -156,7 +156,6 @@ index_gate::way index_gate::way_of(arrival number, const part_set& parts) const 
   return found;
 }
 
-/// A search that begins again as a slow one passes no change, whenever that has come.
 bool index_gate::begin_one(std::deque<waiting_search>& from, kind as) {
   for (auto next = from.begin(); next != from.end(); ++next) {
     auto parts = next->what.parts();

@@ -18,16 +18,25 @@
 namespace troupe {
 
 /// Used by one actor. Each function calls the callbacks that have become due, which may call the gate again.
+///
+/// A reader is open from its beginning until end() or repeat(). A search normally waits for the earlier
+/// changes of its parts. It passes such a change, which means that it runs first, if the change has to wait
+/// long anyway.
 class index_gate {
 public:
+  /// Identifies an open search, saver or writer.
   using reader = std::uint64_t;
   using part_set = troupe::search::part_set;
+  /// The callbacks that the caller of add_search() supplies.
   struct search {
-    /// Hands it to a worker. False: it was answered without one.
+    /// Hands the search to a worker. Returns false if it needs none, for example because it was refused; the
+    /// reader is then not open, and must not be ended. `is_slow` is true when it begins again after repeat().
     std::function<bool(reader, bool is_slow)> begin;
-    /// Asked before each further turn. Must not call the gate.
+    /// Returns whether the result is still needed. Is asked before each further turn, and by
+    /// index_gate::expire(). Must not call the gate.
     std::function<bool()> is_wanted;
-    /// In place of begin(), if it is no longer wanted while it waits. Must not call the gate.
+    /// Is called in place of begin() if the search is no longer wanted while it waits. Must not call the
+    /// gate.
     std::function<void()> expire = {};
     /// Returns the parts that it would read if it began now. Returns nothing if further changes have to come
     /// first, because the index has half of a transaction. Must not call the gate.
@@ -38,49 +47,60 @@ public:
   /// Returns whether a change would leave these parts as they are. Must not call the gate.
   using spares_parts = std::function<bool(const part_set&)>;
 
-  /// A slow search is one that needs a second turn. It holds a worker and the memory of its matches.
+  /// The most slow searches that are open for each thread. A slow search is one that needs a second turn. It
+  /// holds a worker and the memory of its matches.
   static constexpr std::size_t slow_per_thread = 4;
-  /// Of a search that passes a change. More would slow down those for which the change waits.
+  /// The most turns of a search that passes a change. More would slow down those for which the change waits.
   static constexpr std::size_t passing_turns_max = 16;
   static constexpr std::size_t waiting_max = 4'096;
 
   /// `threads`: how many first turns run at a time, and how many further ones.
   explicit index_gate(std::size_t threads) : threads_(threads) {}
 
+  /// Returns the number of searches that wait to begin, or to begin again.
   std::size_t waiting() const { return waiting_.size() + repeats_.size(); }
   bool full() const { return waiting() >= waiting_max; }
+  /// Queues a search, which may begin at once. After close() it is dropped without any callback.
   /// Precondition: not full().
   void add_search(search one);
-  /// The saver's first turn begins at once, so call this from a change of these parts.
+  /// Opens a reader for a job of the saver. is_wanted() is asked before each further turn. The first turn
+  /// begins at once, so call this from a change of these parts.
   reader add_saver(std::function<bool()> is_wanted, part_set parts = part_set::all());
-  /// Keeps these parts to itself until end(). Call this from a change of them.
+  /// Opens a writer, which keeps all others out of these parts until end(). Call this from a change of them.
   reader add_writer(part_set parts);
-  /// Calls the function when nobody reads these parts. A change does not wait for one of other parts.
+  /// Calls `action` when nobody reads these parts and the earlier searches of them have run, which may be at
+  /// once. A saver between two turns does not count as reading. A change does not wait for one of other
+  /// parts.
   void change(std::function<void()> action, changed_parts parts = part_set::all);
-  /// As change() of all parts, but a slow search whose parts it spares stays open, and only pauses between
-  /// two turns.
+  /// Queues a change of all parts, like change(). But a slow search whose parts it spares stays open, and
+  /// only pauses between two turns.
   void rearrange(std::function<void()> action, spares_parts spares);
 
-  /// The reader has used up its turn. answer(false): it has to give up. The saver may name other parts for
-  /// its next turns.
+  /// Pauses a reader that has used up its turn, and calls answer(true) when it may go on. answer(false) means
+  /// that it has to give up: it is no longer wanted, too many searches are slow, it may not pass a change any
+  /// longer, or it is a search and the gate is closed. The saver may name other parts for its next turns.
   void next_turn(reader who, std::function<void(bool)> answer, std::optional<part_set> parts = {});
-  /// The reader has ended or given up.
+  /// Removes a reader that has finished or given up, and lets in what has waited for it.
   void end(reader who);
-  /// As end(), and the search begins again when it may be slow.
+  /// Removes a search that has given up, and queues it to begin again as a slow one, when there is room for
+  /// that and no change of its parts waits. After close() it is only removed.
   void repeat(reader who);
-  /// Ends the waiting searches that are no longer wanted.
+  /// Removes the waiting searches that are no longer wanted, and calls their search::expire.
   void expire();
-  /// Does all that has become due. Call it when search::parts() may have another answer without a change.
+  /// Makes the changes, begins the searches and grants the turns that have become possible. Call it when
+  /// search::parts() may have another answer without a change. A call from within a callback of proceed()
+  /// does nothing, since the outer call goes on.
   void proceed();
-  /// Drops the waiting searches and all later ones, and gives the others no further turn.
+  /// Drops the waiting searches and all later ones, without answering them, and gives open searches no
+  /// further turn. Changes and the saver go on.
   void close();
 
 private:
   /// Searches and changes are numbered in the order in which they come.
   using arrival = std::uint64_t;
   enum class kind : std::uint8_t {
-    quick, ///< in its first turn
-    slow,
+    quick, ///< a search in its first turn
+    slow,  ///< a search that was granted a further turn, or has begun again
     saver,
     writer,
   };
@@ -100,35 +120,53 @@ private:
     part_set parts;
     bool passes = false; ///< it came after a change of its parts that waits
     std::size_t turns = 1;
-    std::function<void(bool)> answer = {}; ///< null: it has a turn
+    std::function<void(bool)> answer = {}; ///< set while it waits for a turn; null: it has one
   };
-  /// What the changes that came before a search mean for it.
+  /// What the earlier changes mean for a search: none concerns it, it may pass them, or it has to wait.
   enum class way : std::uint8_t { free, passes, blocked };
 
+  /// Makes the first waiting change that may_change(). Returns false if there is none.
   bool make_a_change();
+  /// Returns whether the change can be made now. It waits for the open readers of its parts, for earlier
+  /// changes of them that are not held, and for earlier searches that could begin.
   bool may_change(const waiting_change& one) const;
-  /// Whether the reader may stay open during the change, if it is between two turns.
+  /// Returns whether the reader may stay open during the change, if it is between two turns. That is so for
+  /// the saver, and for a slow search that a rearrangement spares and that passes no change.
   static bool may_pause_for(const open_reader& reader, const waiting_change& change);
-  /// Whether a change, which has these parts, has to wait long, so that later searches may pass it.
+  /// Returns whether a change of `parts` has to wait long, so that later searches may pass it. It does if it
+  /// waits for a writer, for a slow search that passes no change or, with `counts_saver`, for a turn of the
+  /// saver.
   bool is_held(const waiting_change& change, const part_set& parts, bool counts_saver = true) const;
+  /// Returns whether a writer has one of these parts.
   bool has_writer(const part_set& parts) const;
+  /// Returns how the waiting changes before arrival `number` affect a search or change of these parts. A
+  /// writer of the parts always blocks it.
   way way_of(arrival number, const part_set& parts) const;
+  /// Removes the first search of `from` that may begin, and calls its search::begin. Returns false if there
+  /// is none. A search that begins again as a slow one passes no change, whenever that has come.
   bool begin_one(std::deque<waiting_search>& from, kind as);
+  /// Returns false for a search that passes a change and has used up its turns or is blocked by now. Returns
+  /// true for all other readers.
   bool may_go_on(const open_reader& one) const;
+  /// Answers the first paused search that need not stay paused for a rearrangement, and returns whether there
+  /// was one. That takes a free thread, except that one slow search may always run.
   bool resume_search();
+  /// Answers the first paused saver, unless a writer or a change of its parts comes first. Returns whether it
+  /// did. A job that is no longer wanted is refused without regard to changes.
   bool resume_saver();
+  /// Forgets an open reader, and returns its arrival number and callbacks.
   waiting_search remove(reader who);
   bool has_slow_room() const { return slow_ < threads_ * slow_per_thread; }
 
   std::size_t threads_;
-  std::uint64_t last_ = 0; ///< of arrivals and readers
+  std::uint64_t last_ = 0; ///< the last number given to an arrival or a reader
   std::map<reader, open_reader> readers_;
-  std::size_t quick_ = 0; ///< of the readers
-  std::size_t slow_ = 0;
+  std::size_t quick_ = 0; ///< the number of open readers of kind::quick
+  std::size_t slow_ = 0;  ///< the same for kind::slow, paused ones included
   std::deque<reader> paused_searches_;
   std::deque<reader> paused_savers_;
   std::deque<waiting_search> waiting_;
-  std::deque<waiting_search> repeats_;
+  std::deque<waiting_search> repeats_; ///< searches that wait to begin again
   std::list<waiting_change> changes_;
   bool closed_ = false;
   bool proceeding_ = false;

@@ -9,26 +9,27 @@
 
 namespace troupe {
 
-/// The text index is written in turns, between which it changes. The vector graph of each collection takes
-/// one long turn.
+/// Asks the saver to write one index to its file. The text index is written in turns, between which it
+/// changes. The vector graph of each collection takes one long turn.
 struct save_index {
-  std::uint64_t reader = 0; ///< for turn_request
+  std::uint64_t reader = 0; ///< the job's index_gate::reader, for turn_request
   std::shared_ptr<const search::catalog> index;
   search::index_kind of = search::index_kind::text;
-  index_t applied;         ///< the log index that it has reached
-  std::uint64_t bytes = 0; ///< about the size of the file
+  index_t applied;         ///< the log index that `index` has reached
+  std::uint64_t bytes = 0; ///< about the size of the file, to make room for it
 };
 
-/// Fills a new catalog from the saved text index.
+/// Asks the saver to fill a new catalog, which has these collections, from the saved text index.
 struct load_text_index {
   std::uint64_t reader = 0;
   collection_table collections;
 };
 
+/// The saver's answer to both requests.
 struct saver_job_end {
-  bool gave_up = false;
-  std::optional<error> failure = {};
-  std::shared_ptr<search::catalog_loader> loaded = {};
+  bool gave_up = false;                                ///< the job was refused a turn, and is incomplete
+  std::optional<error> failure = {};                   ///< why the file could not be written or read
+  std::shared_ptr<search::catalog_loader> loaded = {}; ///< set after a successful load_text_index
 };
 
 using index_saver_actor = caf::typed_actor<
@@ -41,7 +42,8 @@ struct index_saver_state {
 };
 using index_saver_pointer = index_saver_actor::stateful_pointer<index_saver_state>;
 
-/// Precondition: the options have a file system.
+/// Returns the behavior of the saver, which asks `indexer` for its turns. Precondition: the options have a
+/// file system.
 index_saver_actor::behavior_type index_saver_behavior(index_saver_pointer self,
                                                       const std::shared_ptr<const indexer_options>& options,
                                                       const indexer_actor& indexer);

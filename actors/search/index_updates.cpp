@@ -62,7 +62,6 @@ bool index_updates::must_wait(const std::optional<planned_scan>& scan) const {
                              &search::catalog_part::is_lent);
 }
 
-/// The keys that only the index has were deleted.
 void index_updates::add_compared(const key_ranges::range& asked, storage::scanned_values found,
                                  const change_queue::ticket& ticket) {
   key_ranges::range keys{asked.start, found.next.value_or(asked.end)};
@@ -195,7 +194,6 @@ void index_updates::index_some(search::catalog& index, const std::string& queue)
   });
 }
 
-/// Returns whether the portion of a scan has just left the backlog.
 bool index_updates::end_portion(search::catalog& index) {
   if (!portion_ || !portion_->ticket.expired()) return false;
   const auto ended = *std::exchange(portion_, std::nullopt);

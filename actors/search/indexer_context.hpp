@@ -22,53 +22,65 @@ public:
   const indexer_options& options() const { return *options_; }
   index_gate& gate() { return gate_; }
   long_changes& worker() { return worker_; }
-  /// Starts a search worker or the saver.
+  /// Starts a search worker or the saver, linked to the indexer, and returns its handle.
   template <class Behavior>
   auto spawn(Behavior behavior) const {
     return spawn_for_indexer(self_, *options_, behavior, options_, indexer_actor{self_});
   }
 
-  /// As of the last tick or batch of searches.
+  /// Returns the steady time as of the last tick or batch of searches.
   std::int64_t now_ms() const { return now_ms_; }
+  /// Returns the steady time now, in milliseconds, or now_ms() if the options have no clock.
   std::int64_t time() const { return options_->now_ms ? options_->now_ms() : now_ms_; }
+  /// Advances now_ms(). An earlier time is ignored.
   void note_time(std::int64_t ms) { now_ms_ = std::max(now_ms_, ms); }
 
-  /// The engines of the parts that are lent to worker() must not be read.
+  /// Returns the index, for the indexer's own thread. The engines of the parts that are lent to worker() must
+  /// not be read.
   const search::catalog& index() const { return *index_; }
-  /// For a reader that the gate has let in.
+  /// Returns the index for a reader that the gate has let in.
   std::shared_ptr<const search::catalog> shared_index() const { return index_; }
-  /// Readers keep the former index until they end.
+  /// Replaces the index at once. Open readers keep the former one until they end.
   void replace_index(std::shared_ptr<search::catalog> index) { index_ = std::move(index); }
-  /// The only way to change the index: the action is called when nobody reads these parts, which may be at
-  /// once.
+  /// Calls `action` with the index when nobody reads these parts, which may be at once. The index may be
+  /// changed only in such an action.
   void change(change_action action, index_gate::changed_parts parts = search::part_set::all);
-  /// As change(), for index_gate::rearrange().
+  /// Like change() of all parts, but slow searches that it spares only pause; see index_gate::rearrange().
   void rearrange(change_action action, index_gate::spares_parts spares);
-  /// Call it from a change of these parts. Calls `work` and then `then`, as long_changes::run() does if
-  /// the work is long, and otherwise at once.
+  /// Calls `work` with the index, and afterwards `then`. If `is_long`, the index worker does the work, as in
+  /// long_changes::run(); otherwise both are called at once. Call it from a change of these parts.
   void do_work(bool is_long, const search::part_set& parts, const change_action& work,
                const std::function<void()>& then);
-  /// Calls the function after the messages that have arrived, for work in steps.
+  /// Queues a function to be called after the messages that have arrived, so that long work can go in steps.
   void later(std::function<void()> step);
-  /// For merge_index.
+  /// Handles a merge_index message: calls one function of later(), and begins the background work of one
+  /// part. Sends the message again if more is queued.
   void take_steps();
-  /// Does the background work of these parts, in steps, and lets complete engines take over. The first step
-  /// mostly finds nothing to do, so the indexer takes it by itself, unless the work `is_long`.
+  /// Schedules the background work of these parts (catalog::merge_part()), in steps, and lets complete
+  /// engines take over. The first step mostly finds nothing to do, so the indexer takes it by itself, unless
+  /// the work `is_long`. The index worker takes the further ones.
   void want_merge(const search::part_set& among = search::part_set::all(), bool is_long = false);
-  /// With the caches of the workers. Precondition: worker() is idle.
+  /// Returns the sizes of the index, or of `loading` if that is set, with the caches of the search workers.
+  /// Precondition: worker() is idle.
   search::engine::sizes size() const;
 
-  /// Of all keys. All zero while the index is being built, since nothing is complete until then.
+  /// How far the index is for all keys. All zero while the index is being built, since nothing is complete
+  /// until then.
   index_progress progress;
   index_backlog backlog;
-  std::uint64_t cache_bytes = 0;            ///< of all workers
-  const search::catalog* loading = nullptr; ///< It is about to replace index().
+  std::uint64_t cache_bytes = 0;            ///< the caches of all search workers
+  const search::catalog* loading = nullptr; ///< if set, a loaded index that will replace index()
   std::function<void()> on_settled = [] {}; ///< is called after catalog::settle()
-  std::function<void(key_ranges)> on_congestion = [](const key_ranges&) {}; ///< as in index_congestion
+  /// Is called with the keys of the congested queues whenever those change; see index_congestion.
+  std::function<void(key_ranges)> on_congestion = [](const key_ranges&) {};
 
 private:
+  /// Returns a function that calls `action` with the index of that moment, and keeps that alive meanwhile.
   std::function<void()> on_index(change_action action);
+  /// Sends merge_index to the indexer if steps are queued and none is on its way.
   void want_step();
+  /// Takes one step of the background work of the part with this name, as a change, and schedules the next.
+  /// With `is_long` the index worker takes it.
   void merge(const std::string& name, bool is_long);
 
   indexer_pointer self_;
@@ -80,8 +92,8 @@ private:
   std::deque<std::function<void()>> later_;
   std::set<std::string> merging_;    ///< These parts have a step of their background work on its way.
   std::deque<std::string> to_merge_; ///< Their first steps take turns with `later_`.
-  bool is_step_sent_ = false;
-  bool is_settling_ = false;
+  bool is_step_sent_ = false;        ///< a merge_index message is on its way
+  bool is_settling_ = false;         ///< a call of catalog::settle() is scheduled
 };
 
 } // namespace troupe

@@ -15,31 +15,35 @@ class long_changes {
 public:
   using callback = std::function<void()>;
 
-  /// The options and the gate have to live as long.
+  /// The options and the gate must outlive this object.
   long_changes(indexer_pointer self, const indexer_options& options, index_gate& gate)
       : self_(self), options_(options), gate_(gate) {}
 
-  /// Call it from a change of these parts. The worker calls `work`, which may use only these parts and what
-  /// it owns. Then the indexer calls `then`, while the parts are still its own.
+  /// Has the index worker call `work`, which may use only these parts and what it owns. Afterwards the
+  /// indexer calls `then`, before the gate lets anyone else into the parts. Call it from a change of these
+  /// parts.
   void run(const std::shared_ptr<search::catalog>& index, const search::part_set& parts,
            std::function<void(search::catalog&)> work, callback then);
-  /// Calls the function when it is the next to be given the worker, which may be at once. It may then ask the
-  /// gate for a change. That way its parts stay open to searches while the worker is busy with others.
+  /// Calls `begin` when the worker is idle and the earlier callers have had their turn, which may be at once.
+  /// `begin` may then ask the gate for a change. That way its parts stay open to searches while the worker is
+  /// busy with others.
   void in_turn(callback begin);
-  /// Calls the function when the worker has no part, which may be at once. It may read all engines.
+  /// Calls `read` when the worker has no part, which may be at once. It may read all engines, and comes
+  /// before the functions of in_turn().
   void when_idle(callback read);
   bool is_idle() const { return running_ == 0; }
-  /// How many functions wait in when_idle().
+  /// Returns how many functions wait in when_idle().
   std::size_t readers() const { return readers_.size(); }
 
 private:
+  /// Calls the functions that wait in in_turn(), oldest first, as long as the worker is idle.
   void proceed();
 
   indexer_pointer self_;
   const indexer_options& options_;
   index_gate& gate_;
   side_worker_actor worker_; ///< null until it is first needed
-  /// The jobs that the worker has. There are several only if the gate has kept one of them waiting.
+  /// The number of jobs that the worker has. There are several only if the gate has kept one of them waiting.
   std::size_t running_ = 0;
   std::deque<callback> readers_;
   std::deque<callback> turns_; ///< at most one step and one merge for each collection

@@ -14,25 +14,29 @@ namespace troupe {
 /// How far the index was before some changes. Null stands for no changes.
 using earlier_progress = std::shared_ptr<const index_progress>;
 
-/// Returns the one that is less far.
+/// Returns the progress with the lower log index, or `a` if they are equal. If one is null, returns the
+/// other.
 inline earlier_progress older(const earlier_progress& a, const earlier_progress& b) {
   return !a || (b && b->applied < a->applied) ? b : a;
 }
 
-/// Pure; one owner. No range is empty, and none overlaps another.
+/// Does no I/O, and has one owner. No range is empty, and none overlaps another. An empty `end` lies behind
+/// all keys.
 class lost_ranges {
 public:
   bool empty() const { return by_start_.empty(); }
-  /// It grows to contain the ranges that it overlaps.
+  /// Marks a range as lost, for which the index has the progress `before`. Merges it with the ranges that it
+  /// overlaps; the result has the oldest progress of them.
   void add(key_ranges::range keys, earlier_progress before);
-  /// Removes these keys, and returns how far the index was for the oldest of them.
+  /// Removes these keys, and keeps the rest of the ranges that they cut. Returns progress_of(keys) as it was
+  /// before.
   earlier_progress remove(const key_ranges::range& keys);
 
   bool contains(std::string_view key) const;
-  /// Returns how far the index is for those of these keys that are lost.
+  /// Returns the oldest progress of the lost ranges that overlap these keys, or null if there are none.
   earlier_progress progress_of(const key_ranges::range& keys) const;
-  /// Returns the first range that begins behind this key, or else the first of all. Precondition: not
-  /// empty().
+  /// Returns the first range that begins after `key`. Without such a range, or without a key, returns the
+  /// first of all. Precondition: not empty().
   key_ranges::range next_after(const std::optional<std::string>& key) const;
   /// Calls use(start) for each range.
   void each_start(const auto& use) const {
@@ -47,6 +51,7 @@ private:
   };
   using range_map = std::map<std::string, lost, std::less<>>;
 
+  /// Returns the begin and end iterators of the ranges that overlap these keys.
   std::pair<range_map::const_iterator, range_map::const_iterator>
   overlapping(const key_ranges::range& keys) const;
 

@@ -30,7 +30,6 @@ storage::embedding_state model_in_force(const embedding_model& own, const pendin
 
 } // namespace
 
-/// Every new cluster passes through the lower levels, so the first line is no warning.
 void model_keeper::say_level_is_missing(feature_level level, std::int64_t now_ms) {
   if (now_ms < next_level_notice_ms_) return;
   spdlog::log(next_level_notice_ms_ == 0 ? spdlog::level::info : spdlog::level::warn,

@@ -18,8 +18,11 @@ public:
 
   explicit model_keeper(const embedder_options& options) : options_(options) {}
 
+  /// Returns what the embedder has to do next, given the storage actor's answer to its request for values.
+  /// Remembers the model id and the collections of that answer. The model of an alias is compared with that
+  /// of the collections which use the alias.
   step compare_with(const pending_values& state, std::int64_t now_ms);
-  /// Call when the leadership changes.
+  /// Forgets the last comparison. Call it when the leadership changes.
   void forget() {
     id_ = {};
     agrees_ = false;
@@ -28,15 +31,23 @@ public:
   // These are as compare_with() has last seen them.
   model_id id() const { return id_; }
   const collection_table& collections() const { return collections_; }
-  /// The first request for values must not wait for one, because its answer says which model the cluster has.
-  /// Nor must a request after an answer with another model, which may be proposed again.
+  /// Returns whether storage may hold the next request for values until there is one. The first request must
+  /// not wait, because its answer says which model the cluster has. Nor must a request after an answer with
+  /// another model, since the configured one may have to be proposed again. It may wait, though, if no model
+  /// is configured and none has been seen.
   bool may_wait_for_values() const {
     return agrees_ || (!id_ && options_.model.provider == embedding_provider::none);
   }
 
 private:
+  /// Returns whether the cluster's model `now` has to stay, and logs why. Without embedder_options::replace
+  /// it stays if it is a later version of the configured model, if its vectors come from clients, or if the
+  /// configuration has no model.
   bool must_keep(const embedding_model& now, std::int64_t now_ms);
+  /// Logs, at most once a minute, that the model needs a higher feature level than `level`. Every new cluster
+  /// passes through the lower levels, so the first line is no warning.
   void say_level_is_missing(feature_level level, std::int64_t now_ms);
+  /// Logs once that a default model does not replace the cluster's model `now`, which may be none.
   void say_model_is_kept(const embedding_model& now);
 
   const embedder_options& options_;
@@ -45,8 +56,8 @@ private:
   bool agrees_ = false;
   bool said_kept_ = false;
   std::int64_t next_warning_ms_ = 0;
-  std::int64_t next_level_notice_ms_ =
-      0; ///< It is 0 until the log has said that the model waits for a level.
+  /// Is 0 until say_level_is_missing() has logged its first line.
+  std::int64_t next_level_notice_ms_ = 0;
 };
 
 } // namespace troupe

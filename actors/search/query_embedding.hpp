@@ -9,35 +9,52 @@
 
 namespace troupe {
 
+/// Belongs to the indexer. A request may have several searches; `number` is the position of one of them, from
+/// 0.
 class query_embedding {
 public:
   using search_ptr = std::shared_ptr<running_search>;
-  /// Takes a search whose queries are embedded. With a number, a worker first has to find the mistyped words
-  /// of that query, and embed() is called with them.
+  /// Queues a search at the gate. Without `mistyped_of`, its queries are embedded and it is ready to run.
+  /// With it, a worker only has to find the mistyped words of the query with that number, and embed() is then
+  /// called with them.
   using queue_function = std::function<void(const search_ptr&, std::optional<std::size_t> mistyped_of)>;
 
-  /// `embedder` runs the cluster's model, and may be null. The references have to live as long.
+  /// `embedder` runs the cluster's model, and may be null. The references must outlive this object.
   query_embedding(indexer_context& context, const storage::access_table& access,
                   const search_answers& answers, embed_worker_actor embedder, queue_function queue);
 
-  /// Ends with an answer to the search, or by queueing it. It reads the engines of the search.
+  /// Chooses the models of the request and has its queries embedded. In the end, which may be later, the
+  /// request is either queued or answered with a failure. Reads the engines of the search, so the index
+  /// worker must not have them.
   void begin(const search_ptr& s);
-  /// Goes on with the query of this number, whose mistyped words are known now.
+  /// Sends one query and its mistyped words to the model's worker, and goes on with the next query after the
+  /// answer. The model gets the time until the deadline of the search, or half of it if the search may fall
+  /// back to words. If too many queries wait for that worker, the model counts as unavailable.
   void embed(const search_ptr& s, std::size_t number, std::vector<search::mistyped_word> mistyped);
   /// Returns true, after refusing the search, if its queries were embedded for models that no longer apply.
   bool refuse_if_model_changed(const running_search& s) const;
-  /// Whether this node can embed with the model.
+  /// Returns whether this node has a worker that embeds with the model.
   bool has_model(const embedding_model& model) const { return bool{worker_for(embedders_, model)}; }
 
 private:
-  /// Finds the model of a search. Returns a failure if this node cannot answer it.
+  /// Records in `s` the model that has to embed one query, if any, and resolves `min_similarity=auto`.
+  /// Switches the search to words if it browses or has waited for vectors in vain. Gives it a placeholder
+  /// vector if meets_no_vector(). Returns a failure if this node cannot answer it, and otherwise nothing.
   std::optional<search_result> choose_model(running_search& s, std::size_t number) const;
+  /// Returns the model of the keys that the search reads with the caller's present permissions.
   search::model_choice model_for(const routed_search& s, std::size_t number) const;
+  /// Returns whether the search would compare its query vector with no other, so that any vector gives the
+  /// same answer. Returns false for an unknown caller.
   bool meets_no_vector(const routed_search& s, std::size_t number) const;
-  /// Embeds the queries that have no vector, one after the other, and then queues the search.
+  /// Embeds the queries that have no vector, one after the other, and then queues the search. A query for a
+  /// built-in model first goes to a search worker, which finds its mistyped words.
   void embed_all(const search_ptr& s);
+  /// Handles the model's answer: gives the vector of the first passage to this search and to later ones with
+  /// the same query and model, and calls embed_all(). Calls without_model() if the model was unavailable.
+  /// Fails the request if the model refuses the query or finds nothing to embed.
   void use_embedding(const search_ptr& s, std::size_t number, embedded_texts& made);
-  /// Goes on by words if the search allows that, or else refuses it.
+  /// Switches one search to words and goes on, if it allows that fallback. Otherwise refuses the whole
+  /// request as overloaded, with `why` and `retry_after_ms`.
   void without_model(const search_ptr& s, std::size_t number, std::string why, std::uint32_t retry_after_ms);
 
   indexer_context& context_;
@@ -45,7 +62,7 @@ private:
   const search_answers& answers_;
   queue_function queue_;
   std::vector<model_worker> embedders_;
-  std::map<embed_worker_actor, std::size_t> embedding_queries_; ///< how many each worker has
+  std::map<embed_worker_actor, std::size_t> embedding_queries_; ///< open queries of each worker
 };
 
 } // namespace troupe

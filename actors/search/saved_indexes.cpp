@@ -115,7 +115,6 @@ std::uint64_t saved_indexes::unsaved_text_bytes() const {
   return may_have_excluded ? UINT64_MAX : search::unsaved(context_.index(), index_kind::text);
 }
 
-/// A full disk makes the log release its reserve, which is not for derived data.
 void saved_indexes::yield_disk_space() {
   for (const auto of : {index_kind::vectors, index_kind::text}) {
     const bool is_written = saving_ && saving_->of == of && !saving_->is_cancelled;
@@ -206,7 +205,6 @@ void saved_indexes::stop(std::function<void()> then, std::int64_t began_ms) {
   save(index_kind::text, text_file_bytes(size));
 }
 
-/// This save cannot be interrupted, so it begins only if a slow disk would end it in time.
 void saved_indexes::save_graph_at_stop(std::function<void()> then, std::int64_t began_ms) {
   constexpr std::int64_t stop_ms = 15'000, bytes_per_ms = 50'000;
   const auto size = context_.index().size();

@@ -80,7 +80,6 @@ void search_dispatcher::on_tick() {
   kept_.expire(context_.now_ms());
 }
 
-/// Asks for an early tick, because a deadline may pass before the ticker's next one.
 void search_dispatcher::want_tick() {
   if (options_.own_tick_ms == 0 || (!searches_wait() && context_.gate().waiting() == 0)) return;
   if (context_.time() < own_tick_due_ms_) return;
@@ -106,7 +105,6 @@ void search_dispatcher::run(routed_search s) {
   choose_models(running);
 }
 
-/// This reads the engines of the search, so it waits while the index worker has one of them.
 void search_dispatcher::choose_models(const search_ptr& running) {
   auto& asked = running->asked;
   if (!context_.worker().is_idle() && context_.index().has_lent(freshness_.parts_of(asked)))
@@ -116,7 +114,6 @@ void search_dispatcher::choose_models(const search_ptr& running) {
   queries_.begin(running);
 }
 
-/// A probe reads no part, so that it neither waits for a collection nor holds one up.
 void search_dispatcher::answer_probe(const routed_search& s) const {
   answers_.send(s, with_progress({}, context_.backlog.fetched()));
 }
@@ -231,7 +228,6 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
   return true;
 }
 
-/// Null: the cursor is not known, or not to a caller with these permissions.
 std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const search_request& request,
                                                                       const storage::access_rights& rights) {
   const auto place = kept_.parse(request.cursor);

@@ -14,39 +14,75 @@ public:
   /// `embedder` embeds queries; it may be null.
   search_dispatcher(indexer_context& context, index_follower& follower, embed_worker_actor embedder);
 
+  /// Takes new searches, and lets them wait until the index has reached the log index of the batch. A search
+  /// with a cursor skips that wait. Invalid searches are answered at once, and others are refused as
+  /// overloaded if too many wait.
   void accept(search_batch& batch);
-  /// Lets the searches go on for which the index is fresh enough now.
+  /// Lets the searches go on for which the index is fresh enough now. Does nothing while the index is being
+  /// built, or while index_follower::is_refreshing().
   void run_ready();
+  /// Answers the waiting searches whose deadline has passed, lets those go on that need not wait any longer,
+  /// and drops expired cursors.
   void on_tick();
-  /// Call about once a second.
+  /// Limits the caches of the search workers to the room that node_memory gives them, or to 0 while there is
+  /// no complete index. Call it about once a second.
   void trim_caches();
+  /// Returns whether searches wait for the index to become fresh enough. Those at the gate do not count.
   bool searches_wait() const { return pending_.size() != 0; }
 
 private:
   using search_ptr = std::shared_ptr<running_search>;
 
-  /// True: it was refused.
+  /// Refuses the search and returns true if the indexes are given up for lack of memory.
   bool lacks_memory(const routed_search& s) const;
+  /// Refuses the search as timed out and returns true if its deadline has passed.
   bool is_overdue(routed_search& s) const;
+  /// Schedules an early tick while searches wait, for the index or at the gate, because a deadline may pass
+  /// before the ticker's next one. Does nothing if one is on its way, or if own ticks are turned off.
   void want_tick();
 
+  /// Goes on with a request for which the index is fresh enough: queues a listing, answers a probe, or has
+  /// the models of a search chosen. Fails the request if its deadline has passed.
   void run(routed_search s);
+  /// Hands the search to query_embedding. That reads its engines, so this waits while the index worker has
+  /// one of them. Puts the search back among the pending ones if the index is not ready or
+  /// waits_for_rebuild().
   void choose_models(const search_ptr& running);
+  /// Answers a readiness probe with the progress of fetching. A probe reads no part, so that it neither waits
+  /// for a collection nor holds one up.
   void answer_probe(const routed_search& s) const;
-  /// Whether it has to wait for a collection that was not indexed before, or had another model.
+  /// Returns whether the search has to wait for the rebuild of a collection: because that changes its model,
+  /// or because the former engine lacks what the search needs, as when the collection was not indexed before.
+  /// A stale search without `min_revision` waits only in the first case.
   bool waits_for_rebuild(const routed_search& s) const;
+  /// Sends a listing, with a warning for each collection whose model should run on this node and does not.
   void send_listing(const routed_search& s, collection_listing listing) const;
 
-  /// `mistyped_of` as in search_job.
+  /// Queues the request at the gate, or refuses it as overloaded if the gate is full. With `mistyped_of`, the
+  /// worker only finds the mistyped words of that query; see search_job.
   void queue(const search_ptr& s, std::optional<std::size_t> mistyped_of = {});
+  /// Checks a request that the gate has let in, completes its job and hands that to a worker. Returns false,
+  /// without a worker, if the request was answered or waits for the index again. A job that is refused a turn
+  /// begins again as a slow one, unless its deadline has passed.
   bool begin(const search_ptr& s, search_job job);
-  /// Each completes the job, or returns false if the request was answered, or waits for the index again.
+  /// Checks that the index is ready and the caller may list collections, and notes in the job whether the
+  /// caller sees all of them. Returns false if it has answered the request instead.
   bool prepare_listing(const routed_search& s, search_job& job) const;
+  /// Checks the permissions and may_search(), and puts the hits for a cursor into the job. Returns false if
+  /// the request was answered, or waits for the index again.
   bool prepare_search(running_search& s, search_job& job);
-  /// False: the search was answered, or waits for the index again.
+  /// Returns whether the search can run now. Refuses it if memory is lacking or its model has changed. Puts
+  /// it back among the pending searches if it has to wait for a rebuild, or for keys that it did not read
+  /// before; it fails instead if too many wait or the index was started over. A cursor is never put back.
   bool may_search(running_search& s);
+  /// Returns the kept results for the request's cursor, with only the hits of the next page. Returns null if
+  /// the cursor is unknown or expired, if it was made for another user or other readable keys, or if the
+  /// passages of a hit refer to embedded fields that have changed since.
   std::shared_ptr<const kept_results::entry> page_of(const search_request& request,
                                                      const storage::access_rights& rights);
+  /// Sends a page, with a cursor if more hits follow. After a first page, keeps all hits for this user and
+  /// these readable keys. If the hits were evicted meanwhile, the page still gets a cursor, whose use then
+  /// fails.
   void send_page(const routed_search& s, user_id user, key_ranges readable, search_job_end& end);
 
   indexer_context& context_;

@@ -6,7 +6,6 @@
 
 namespace troupe {
 
-/// A listing counts the values of the collections that it shows.
 key_ranges search_freshness::keys_of(const routed_search& s) const {
   const auto* rights = access_.rights_of(s.caller);
   if (rights == nullptr || s.is_probe) return {};

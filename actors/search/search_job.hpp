@@ -15,49 +15,57 @@ namespace troupe {
 /// A request on its way through the indexer. While a worker has it, only its deadline changes.
 struct running_search {
   routed_search asked;
-  /// For each of its searches: of the text whose vector it has, for the answer.
+  /// For each search of the request: the words that were corrected before its query was embedded, for the
+  /// answer. Empty until a query has been embedded.
   std::vector<std::vector<search_correction>> corrections = {};
   // By the number of a search.
-  std::map<std::size_t, embedding_model> embedded_by = {};
-  std::map<std::size_t, std::string> fallbacks = {}; ///< why it goes by words alone
-  std::set<std::size_t> placeholders = {};           ///< its vector is arbitrary, and must meet no other
+  std::map<std::size_t, embedding_model> embedded_by = {}; ///< the model chosen to embed its query
+  std::map<std::size_t, std::string> fallbacks = {};       ///< why it goes by words alone
+  std::set<std::size_t> placeholders = {}; ///< its vector is arbitrary, and must meet no other
   index_progress waited_for = {}; ///< how far the index was for its keys when it left pending_searches
   /// The versions of the permissions and the collections at that moment, which decide what its keys are.
   std::pair<index_t, index_t> keys_chosen_by = {};
 };
 
+/// One job of a search worker: the searches of a request, a further page, a listing of collections, or
+/// finding mistyped words.
 struct search_job {
-  std::uint64_t reader = 0; ///< for turn_request
+  std::uint64_t reader = 0; ///< the job's index_gate::reader, for turn_request
   bool is_slow = false;     ///< it has been refused a second turn before
   std::shared_ptr<const search::catalog> index;
   index_progress progress; ///< of that index
   std::shared_ptr<const running_search> search;
-  key_ranges readable;
+  key_ranges readable; ///< the keys that the caller may read
   /// For a cursor: the kept results, with only the hits of this page.
   std::shared_ptr<const kept_results::entry> page = {};
-  /// Nothing is searched: the mistyped words of the search with this number are wanted, before it is
-  /// embedded.
+  /// If set, nothing is searched. The worker only finds the mistyped words of the search with this number,
+  /// before its query is embedded.
   std::optional<std::size_t> mistyped_of = {};
-  bool sees_all_collections = false; ///< for a listing
-  /// Those of the index when the job began. It keeps them alive, because they may change between two turns.
+  bool sees_all_collections = false; ///< for a listing: the caller has permission::collections
+  /// The collections of the index when the job began. This copy keeps them alive, because those of the index
+  /// may change between two turns.
   collection_table collections = {};
 };
 
-/// The worker sends a result to the client's sink itself, unless it needs a cursor or is a listing.
+/// The worker's answer to the indexer. The worker sends a result to the client's sink itself, unless it needs
+/// a cursor or is a listing.
 struct search_job_end {
-  bool gave_up = false;
-  std::optional<search_result> page = {};
-  std::vector<search_hit> all_hits = {}; ///< after a first page, to be kept
-  std::vector<search::mistyped_word> mistyped = {};
+  bool gave_up = false;                             ///< the job was refused a turn, and nothing was sent
+  std::optional<search_result> page = {};           ///< of a paged search; the indexer adds the cursor
+  std::vector<search_hit> all_hits = {};            ///< after a first page, to be kept
+  std::vector<search::mistyped_word> mistyped = {}; ///< if the job had `mistyped_of`
   std::optional<collection_listing> listing = {};
 };
 
-/// Runs the searches of a job. `all_hits` gets those of a paged one. `now` measures search_result::took_us.
+/// Runs the searches of a job, and returns the result of the first with the others in `further`. If one
+/// fails, or the results together are too large, returns only that failure. For a first page, `all_hits` gets
+/// the hits of all pages. `now` is the clock for search_result::took_us.
 search_result run_searches(const search_job& job, search::workspace& space,
                            const std::function<std::chrono::steady_clock::time_point()>& now,
                            std::vector<search_hit>& all_hits);
 
-/// The answer to a request of which one search has failed.
+/// Returns the answer to a request whose search `number` has failed. If the request has several searches, the
+/// error's `part` says which one it was; see failure_of_search().
 search_result failure_in(const search_request& asked, std::size_t number, search_result failed);
 
 } // namespace troupe

@@ -10,7 +10,7 @@
 
 namespace troupe {
 
-/// As workspace::trim(); answered with the bytes that stay.
+/// Asks a worker to trim its caches with workspace::trim(). The answer is the bytes that stay.
 struct trim_caches {
   std::uint64_t bytes_max = 0;
 };
@@ -26,6 +26,8 @@ struct search_worker_state {
 };
 using search_worker_pointer = search_worker_actor::stateful_pointer<search_worker_state>;
 
+/// Returns the behavior of a search worker, which asks `indexer` for its turns. If a search meets a value
+/// that cannot be read, the worker refuses that search and goes on.
 search_worker_actor::behavior_type
 search_worker_behavior(search_worker_pointer self, const std::shared_ptr<const indexer_options>& options,
                        const indexer_actor& indexer);

@@ -11,7 +11,8 @@ class search_workers {
 public:
   explicit search_workers(indexer_context& context) : context_(context) {}
 
-  /// Calls then(search_job_end&). If the worker fails instead, its link ends the indexer.
+  /// Hands the job to an idle worker, and calls then(search_job_end&) on the indexer when it has ended. If
+  /// the worker fails instead, its link ends the indexer.
   template <class Then>
   void run(search_job job, Then then) {
     const auto number = take_idle();
@@ -23,7 +24,9 @@ public:
           then(end);
         });
   }
-  /// Call about once a second. Keeps indexer_context::cache_bytes.
+  /// Asks the workers to trim their caches to equal shares of `bytes_max`, and updates
+  /// indexer_context::cache_bytes from their answers. Skips those that are within their share and have not
+  /// worked since. Call it about once a second.
   void trim_caches_to(std::uint64_t bytes_max);
 
 private:
@@ -33,6 +36,8 @@ private:
     std::uint64_t cache_bytes = 0;
   };
 
+  /// Returns the position in `all_` of the worker that became idle last, and marks it as busy. Starts a new
+  /// worker if none is idle.
   std::size_t take_idle();
 
   indexer_context& context_;

@@ -12,7 +12,8 @@ class sync_budget {
 public:
   explicit sync_budget(const embedder_options& options) : options_(options) {}
 
-  /// Counts a write in any case, and returns whether it is within the limits.
+  /// Counts a write in any case, and returns whether it is within the limits. So remove() has to follow even
+  /// if it returns false.
   bool add(std::size_t bytes) {
     bytes_ += bytes;
     return ++writes_ <= options_.sync_writes_max && bytes_ <= options_.sync_bytes_max;
@@ -22,8 +23,10 @@ public:
     --writes_;
   }
 
-  /// Each model has its share of both limits, so that one that hangs leaves room for the others. Counts the
-  /// write only if it fits.
+  /// Counts a write against the share of one model, named by the actor id of its worker. Returns false,
+  /// without counting it, if it does not fit. Each model has an equal share of both limits, so that one that
+  /// hangs leaves room for the others. A write always fits if there is only one model, or if its model has no
+  /// other.
   bool add_to_model(std::uint64_t worker, std::size_t bytes) {
     const auto models = options_.write_workers.size();
     auto& load = by_model_[worker];
@@ -31,9 +34,12 @@ public:
     load += charge_for(bytes);
     return true;
   }
+  /// Undoes an add_to_model() that has returned true.
   void remove_from_model(std::uint64_t worker, std::size_t bytes) { by_model_[worker] -= charge_for(bytes); }
 
 private:
+  /// Returns what a write counts against its model: at least the byte limit divided by the limit of writes,
+  /// so that one sum enforces both.
   std::size_t charge_for(std::size_t bytes) const {
     return std::max(bytes, options_.sync_bytes_max / options_.sync_writes_max);
   }

@@ -9,7 +9,8 @@
 
 namespace troupe {
 
-/// When the work of a turn is used up, it asks the indexer for the next one, and blocks until the answer.
+/// Counts the work of a reader. When the work of a turn is used up, it asks the indexer for the next one, and
+/// blocks until the answer.
 class turn_meter final : public search::work_meter {
 public:
   using clock = std::chrono::steady_clock;
@@ -17,7 +18,8 @@ public:
   /// `turn`: the work of a turn after the first (search/documents/pace.hpp).
   turn_meter(indexer_actor indexer, std::int64_t turn) : indexer_(std::move(indexer)), turn_(turn) {}
 
-  /// Calls work(), which reports to this meter. False: it was refused a turn, and is unwound.
+  /// Calls work(), which reports to this meter, as the gate's `reader`; `first_turn` is the work allowed in
+  /// its first turn. Returns false if it was refused a turn, in which case an exception has unwound work().
   template <class Work>
   bool run(std::uint64_t reader, std::int64_t first_turn, Work work) {
     reader_ = reader;
@@ -31,18 +33,20 @@ public:
   }
   /// Ends the turn, and waits for one in which only these parts are read. Call it within work().
   void go_on_with(const search::part_set& parts) { wait_for_turn(parts); }
-  /// A clock that stands still between turns.
+  /// Returns the time of a clock that stands still while the reader waits for a turn.
   clock::time_point now() const { return clock::now() - paused_; }
 
 private:
   struct refused {};
   void used_up() override { wait_for_turn(std::nullopt); }
+  /// Blocks until the indexer grants the next turn, for `parts` or else for the same parts as before. Throws
+  /// `refused` if the indexer refuses or has ended. A refusal is ignored while the work fills a cache.
   void wait_for_turn(std::optional<search::part_set> parts);
 
   indexer_actor indexer_;
   std::int64_t turn_;
   std::uint64_t reader_ = 0;
-  clock::duration paused_ = {};
+  clock::duration paused_ = {}; ///< the total time spent waiting for turns
 };
 
 } // namespace troupe

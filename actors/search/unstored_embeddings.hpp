@@ -11,13 +11,14 @@ namespace troupe {
 /// them again. If a value or its model changes meanwhile, applying ignores its embedding.
 class unstored_embeddings {
 public:
-  /// A proposal ends with the embedding that reaches so many bytes of vectors.
+  /// A proposal is full when its vectors reach this size. Its last embedding may exceed it.
   static constexpr std::size_t proposal_bytes = std::size_t{4} << 20;
 
   bool empty() const { return waiting_.empty(); }
   void add(put_embedding_operation made) { waiting_.push_back(std::move(made)); }
 
-  /// Returns the oldest ones, and keeps them.
+  /// Returns a transaction that stores the oldest embeddings. They stay here until proposal_ended(), so that
+  /// a failed proposal can be repeated.
   transaction next_proposal() {
     transaction out;
     std::size_t bytes = 0;
@@ -28,12 +29,12 @@ public:
     proposed_ = std::ssize(out.success);
     return out;
   }
-  /// Forgets those of the last proposal.
+  /// Removes the embeddings that next_proposal() has last returned.
   void proposal_ended() { waiting_.erase(waiting_.begin(), waiting_.begin() + std::exchange(proposed_, 0)); }
 
 private:
   std::deque<put_embedding_operation> waiting_;
-  std::ptrdiff_t proposed_ = 0;
+  std::ptrdiff_t proposed_ = 0; ///< how many of the first ones are in the last proposal
 };
 
 } // namespace troupe

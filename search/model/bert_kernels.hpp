@@ -17,15 +17,17 @@
 
 namespace troupe::search {
 
-/// Floats in the widest register. Rows are padded with zeros to a multiple of it.
+/// The number of floats in the widest SIMD register. Rows are padded with zeros to a multiple of it.
 inline constexpr std::size_t bert_lanes = 16;
+/// The Euclidean length to which a row is scaled before it is rounded to 16-bit integers.
 inline constexpr float quantised_length = 32'700;
 
+/// Rounds `count` up to a multiple of bert_lanes.
 constexpr std::size_t whole_lanes(std::size_t count) {
   return (count + bert_lanes - 1) / bert_lanes * bert_lanes;
 }
 
-/// A load that crosses a cache line costs twice as much.
+/// Allocates memory that is aligned to cache lines, since a load that crosses one costs twice as much.
 template <class T>
 struct line_allocator {
   using value_type = T;
@@ -41,19 +43,21 @@ struct line_allocator {
 template <class T>
 using line_vector = std::vector<T, line_allocator<T>>;
 
-/// The weights of a dense layer. `depth` and `columns` are multiples of bert_lanes.
+/// The quantised weights of a dense layer, with `depth` inputs and `columns` outputs. Both are multiples of
+/// bert_lanes.
 struct dense_weights {
   std::size_t depth = 0;
   std::size_t columns = 0;
-  /// For each bert_lanes columns and each two rows: the two numbers of the first column, those of the next...
+  /// The weights, in panels of bert_lanes columns. A panel holds one pair of rows after the other, and for
+  /// each pair the two numbers of its first column, then those of the next column, and so on.
   line_vector<std::int16_t> panels;
   line_vector<float> scales; ///< of each column
   line_vector<float> bias;
 
-  /// All zero. The sizes are rounded up.
+  /// Makes weights that are all zero. Both sizes are rounded up to whole lanes.
   dense_weights(std::size_t inputs, std::size_t outputs);
   dense_weights() = default;
-  /// `weights` has `depth` numbers.
+  /// Stores the quantised weights of one output, and their scale. `weights` has `depth` numbers.
   void set_column(std::size_t column, std::span<const std::int16_t> weights, float scale);
 };
 
@@ -65,26 +69,31 @@ struct dense_product {
   std::size_t rows = 0;
   const dense_weights* b = nullptr;
   float* c = nullptr; ///< rows x columns, without gaps
-  bool add = false;
+  bool add = false;   ///< true: the result is added to c
 };
 
-/// One implementation. Results of different ones differ by rounding. Each `count` is a multiple of
-/// bert_lanes.
+/// The arithmetic for one instruction set. Results of different kernels differ by rounding. Each `count` is a
+/// multiple of bert_lanes.
 struct bert_kernel {
   std::string_view name;
+  /// Computes a dense layer from quantised rows.
   void (*dense)(const dense_product& p) = nullptr;
+  /// Multiplies matrices of floats, for attention.
   void (*multiply)(const product& p) = nullptr;
-  /// Returns the scale by which the integers give the row again.
+  /// Writes the row to `out` as 16-bit integers, scaled to quantised_length. Returns the factor by which the
+  /// integers approximate the row.
   float (*quantise)(const float* row, std::size_t count, std::int16_t* out) = nullptr;
-  /// Layer normalisation of the first `width` numbers. The row, `scale` and `bias` are padded with zeros.
+  /// Applies layer normalisation to the first `width` numbers, in place. The row, `scale` and `bias` are
+  /// padded with zeros.
   void (*normalise)(float* row, std::size_t width, const float* scale, const float* bias,
                     float epsilon) = nullptr;
+  /// Applies the activation function GELU to each number, in place.
   void (*gelu)(float* row, std::size_t count) = nullptr;
-  /// The numerators of the softmax of factor * row. Returns their sum.
+  /// Replaces the row with the numerators of the softmax of factor * row, and returns their sum.
   float (*exponentials)(float* row, std::size_t count, float factor) = nullptr;
 };
 
-/// Those that this processor supports, from the slowest ("portable") to the fastest.
+/// Returns the kernels that this processor supports, from the slowest ("portable") to the fastest.
 std::span<const bert_kernel> usable_bert_kernels();
 
 } // namespace troupe::search

@@ -14,7 +14,7 @@ namespace troupe::search::bert_rows {
 
 using lanes = std::array<float, bert_lanes>;
 
-/// Adding it leaves the nearest integer in the low bits of a float.
+/// Adding this to a small float leaves the nearest integer in the low bits of the sum.
 inline constexpr float rounder = 12'582'912; // 1.5 * 2^23
 
 [[gnu::always_inline]] inline float sum_of(const lanes& of) {
@@ -24,12 +24,14 @@ inline constexpr float rounder = 12'582'912; // 1.5 * 2^23
   return (sums[0] + sums[1]) + (sums[2] + sums[3]);
 }
 
-/// The smaller of two numbers that are not negative. Comparing floats would keep the loop scalar.
+/// Returns the smaller of two numbers that are not negative. It compares their bits, since comparing floats
+/// would keep the loop scalar.
 [[gnu::always_inline]] inline float at_most(float value, float bound) {
   return std::bit_cast<float>(
       std::min(std::bit_cast<std::int32_t>(value), std::bit_cast<std::int32_t>(bound)));
 }
 
+/// Returns the sum of the squared differences between the numbers of the row and `centre`.
 [[gnu::always_inline]] inline float squares_of(const float* row, std::size_t count, float centre) {
   lanes sums{};
   for (const float* end = row + count; row != end; row += bert_lanes)
@@ -38,6 +40,7 @@ inline constexpr float rounder = 12'582'912; // 1.5 * 2^23
   return sum_of(sums);
 }
 
+/// Writes the row as integers and returns their scale; see bert_kernel::quantise.
 [[gnu::always_inline]] inline float quantise(const float* __restrict row, std::size_t count,
                                              std::int16_t* __restrict out) {
   const float length = std::sqrt(std::max(squares_of(row, count, 0), 1e-30F));
@@ -48,6 +51,7 @@ inline constexpr float rounder = 12'582'912; // 1.5 * 2^23
   return length / quantised_length;
 }
 
+/// Applies layer normalisation in place; see bert_kernel::normalise.
 [[gnu::always_inline]] inline void normalise(float* __restrict row, std::size_t width,
                                              const float* __restrict scale, const float* __restrict bias,
                                              float epsilon) {
@@ -64,7 +68,8 @@ inline constexpr float rounder = 12'582'912; // 1.5 * 2^23
       row[at + i] = (row[at + i] - mean) * factor * scale[at + i] + bias[at + i];
 }
 
-/// x * (1 + erf(x / sqrt 2)) / 2, with erf to 3e-7 by Abramowitz and Stegun, formula 7.1.28.
+/// Replaces each x with x * (1 + erf(x / sqrt 2)) / 2, with erf to 3e-7 by Abramowitz and Stegun, formula
+/// 7.1.28.
 [[gnu::always_inline]] inline void gelu(float* row, std::size_t count) {
   for (const float* end = row + count; row != end; row += bert_lanes)
     for (std::size_t i = 0; i < bert_lanes; ++i) {
@@ -80,7 +85,8 @@ inline constexpr float rounder = 12'582'912; // 1.5 * 2^23
     }
 }
 
-/// 2^-x for x >= 0, to 4e-6: a power of two times the Taylor series of the rest.
+/// Returns 2^-x for x >= 0, to 4e-6: a power of two times the Taylor series of the rest. An x above 60 counts
+/// as 60.
 [[gnu::always_inline]] inline float power_of_half(float x) {
   const float exponent = -at_most(x, 60);
   const float rounded = exponent + rounder;
@@ -91,6 +97,7 @@ inline constexpr float rounder = 12'582'912; // 1.5 * 2^23
                               (std::bit_cast<std::uint32_t>(rounded) << 23U));
 }
 
+/// Replaces each x with exp(factor * (x - the row's maximum)), and returns the sum of the results.
 [[gnu::always_inline]] inline float exponentials(float* row, std::size_t count, float factor) {
   lanes tops{};
   std::copy_n(row, bert_lanes, tops.begin());

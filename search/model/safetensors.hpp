@@ -13,22 +13,24 @@
 
 namespace troupe::search {
 
-/// Points into the bytes of the file.
+/// One tensor of a file. It points into the bytes of the file, which must outlive it.
 struct stored_tensor {
   std::string type; ///< such as "F16"
   std::vector<std::uint64_t> shape;
-  std::string_view bytes; ///< if has_floats(), exactly those of the shape
+  std::string_view bytes; ///< if has_floats(), their size is checked against the shape
 
-  /// Whether the type is F32, F16 or BF16.
+  /// Returns whether the type is F32, F16 or BF16.
   bool has_floats() const;
-  /// Converts the numbers from position `first` on. False if one is infinite or not a number. Precondition:
-  /// has_floats(), and the tensor has these positions.
+  /// Fills `out` with the numbers from position `first` on, converted to float. Returns false if one is
+  /// infinite or not a number. Precondition: has_floats(), and the tensor has these positions.
   bool read(std::size_t first, std::span<float> out) const;
 };
 
 using stored_tensors = std::map<std::string, stored_tensor, std::less<>>;
 
-/// errc::corrupt or errc::too_large, with the reason, unless the tensors fill the bytes.
+/// Returns the tensors of a file by name, without copying their numbers. Returns errc::corrupt, with the
+/// reason, if the file is malformed or the sizes of its tensors do not add up to its own, and errc::too_large
+/// for an oversized header.
 result<stored_tensors> parse_safetensors(std::string_view bytes);
 
 } // namespace troupe::search

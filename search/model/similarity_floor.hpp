@@ -6,10 +6,12 @@
 
 namespace troupe::search {
 
-/// What `min_similarity=auto` is for a built-in model; none for all others. `bench/relevance --floors`
-/// derives these numbers.
+/// Returns the similarity that `min_similarity=auto` stands for with all-MiniLM-L6-v2 or the model of
+/// use_model_name. Returns nothing for other models, and if a prefix is set, since prefixes make all texts
+/// more alike. `bench/relevance --floors` derives these numbers.
 std::optional<double> calibrated_floor(const embedding_model& model);
-/// For vector_settings.
+/// Returns whether the model is known to give unrelated texts a cosine of about 0, for vector_settings. That
+/// is so only for the built-in all-MiniLM-L6-v2 without prefixes.
 bool unrelated_is_zero(const embedding_model& model);
 
 } // namespace troupe::search

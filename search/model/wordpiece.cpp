@@ -203,7 +203,6 @@ void wordpiece_tokenizer::encode(std::string_view text, token_ids& out) const {
   reader.end_word();
 }
 
-/// Takes the longest piece again and again. If there is none, the whole word is unknown.
 void wordpiece_tokenizer::encode_word(std::string_view word, token_ids& out) const {
   const auto before = out.size();
   std::string piece;

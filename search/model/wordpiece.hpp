@@ -16,7 +16,8 @@
 namespace troupe::search {
 
 inline constexpr std::uint32_t wordpiece_vocabulary_max = 1'000'000;
-/// Bounds the time for a word, which grows with the square of its length.
+/// The largest max_input_chars_per_word that a file may have. It bounds the time for a word, which grows with
+/// the square of its length.
 inline constexpr std::uint32_t wordpiece_word_max = 512;
 
 using token_ids = std::vector<std::uint32_t>;
@@ -24,11 +25,13 @@ using token_ids = std::vector<std::uint32_t>;
 /// Immutable, so any thread may use it.
 class wordpiece_tokenizer {
 public:
-  /// From the text of tokenizer.json. `lowercase`: whatever the file says. errc::invalid_argument for another
-  /// kind of tokenizer; errc::corrupt and errc::too_large.
+  /// Makes a tokenizer from the text of tokenizer.json. With `lowercase` it lowercases texts even if the file
+  /// does not say so. Returns errc::invalid_argument for another kind of tokenizer, errc::corrupt for a
+  /// damaged file, and errc::too_large if the file or its word length exceeds the limit.
   static result<wordpiece_tokenizer> parse(std::string_view json, bool lowercase = false);
 
-  /// Appends the tokens of any bytes. "[SEP]" and the like in a text are ordinary text.
+  /// Appends the tokens of a text to `out`, without [CLS] and [SEP]. Invalid UTF-8 is read as U+FFFD. "[SEP]"
+  /// and the like in a text are ordinary text.
   void encode(std::string_view text, token_ids& out) const;
 
   std::uint32_t first_token() const { return first_; } ///< [CLS]
@@ -41,21 +44,27 @@ private:
   class word_reader;
   using piece_ids = absl::flat_hash_map<std::string, std::uint32_t>;
 
+  /// Reads the pieces, the continuation prefix, the longest word and the unknown token from the member
+  /// "model".
   result<void> read_vocabulary(const boost::json::value& model);
+  /// Reads the ids of [CLS] and [SEP] from the member "post_processor". Fails unless that puts one token
+  /// before a text and one after it. Call it after read_vocabulary().
   result<void> read_frame(const boost::json::value& processor);
+  /// Appends the pieces of one normalised word, always taking the longest that matches. If none matches at
+  /// some point, the whole word becomes one unknown token.
   void encode_word(std::string_view word, token_ids& out) const;
 
   piece_ids pieces_;
-  std::string continuation_; ///< in front of pieces that do not begin a word: "##"
-  std::uint64_t pieces_hash_ = 0;
+  std::string continuation_;      ///< in front of pieces that do not begin a word: "##"
+  std::uint64_t pieces_hash_ = 0; ///< of all pieces and their ids, in any order
   std::size_t piece_bytes_max_ = 0;
   std::uint64_t word_max_ = 0; ///< code points; a longer word is unknown
   std::uint32_t unknown_ = 0;
   std::uint32_t first_ = 0;
   std::uint32_t last_ = 0;
   std::uint32_t largest_ = 0;
-  bool cleans_ = true;
-  bool splits_ideographs_ = true;
+  bool cleans_ = true;            ///< drops control, format and private-use characters, and U+FFFD
+  bool splits_ideographs_ = true; ///< each CJK ideograph is a word of its own
   bool strips_accents_ = true;
   bool lowercases_ = true;
 };

@@ -34,15 +34,17 @@ inline double squared_length(std::span<const float> v) {
   return sum;
 }
 
+/// The floats of one vector, in memory or behind a handle of bytes on disk. It does not know its dimension.
 /// Immutable; copies share the numbers.
 class stored_vector {
 public:
   stored_vector() = default;
-  /// A copy of the numbers.
+  /// Copies the numbers.
   explicit stored_vector(std::span<const float> v)
       : bytes_(std::string_view{reinterpret_cast<const char*>(v.data()), v.size_bytes()}) {}
-  /// The numbers from this byte on, a multiple of 4, in bytes that the state machine holds too. So many of
-  /// them are scaled to length 1; 0: none. A handle is not read.
+  /// Refers to the numbers from byte `offset` on, a multiple of 4, in bytes that the state machine holds too.
+  /// `normalised` is the dimension if the vector is to be scaled to length 1, and otherwise 0. If `bytes` is
+  /// a handle of bytes on disk, they are not read yet.
   stored_vector(blob bytes, std::uint32_t offset, std::uint16_t normalised)
       : bytes_(std::move(bytes)), offset_(offset), normalised_(normalised), is_shared_(true),
         is_on_disk_(bytes_.is_handle()) {
@@ -50,14 +52,16 @@ public:
       factor_ = 1 / std::sqrt(squared_length({floats().numbers, normalised}));
   }
 
-  /// Valid as long as this object or a copy of it. Precondition: it is neither empty nor on disk.
+  /// Returns a view of the numbers, which is valid as long as this object or a copy of it. Precondition: it
+  /// is neither empty nor on disk.
   scaled_floats floats() const {
     return {reinterpret_cast<const float*>(bytes_.view().data() + offset_), factor_};
   }
+  /// Returns the vector with its numbers in memory, and reads them if they are on disk.
   stored_vector loaded() const {
     return is_on_disk() ? stored_vector{bytes_.loaded(), offset_, normalised_} : *this;
   }
-  /// Precondition: it is not empty.
+  /// Returns a copy of the scaled numbers, and reads them if they are on disk. Precondition: it is not empty.
   std::vector<float> numbers(std::size_t dimension) const {
     std::vector<float> out(dimension);
     loaded().floats().copy_to(out);
@@ -65,8 +69,9 @@ public:
   }
   bool empty() const { return bytes_.empty(); }
   bool is_on_disk() const { return is_on_disk_; }
+  /// Returns whether the bytes are those of the state machine, and not a copy.
   bool is_shared() const { return is_shared_; }
-  /// Bytes that would be free without the index.
+  /// Returns the bytes that only the index holds, which is 0 for a shared vector.
   std::size_t own_bytes() const { return is_shared_ ? 0 : bytes_.size(); }
 
 private:

@@ -1,7 +1,8 @@
 #pragma once
 
-// The resident memory of this process against its limit, and what the parts of a node tell each other about
-// it. Each of those figures has one kind of writer.
+// The resident memory of this process against its limit, and the figures by which the parts of a node tell
+// each other of their memory. Only one kind of part writes each figure. All sizes are in bytes, and the marks
+// (`tight`, `ceiling`) are the percentages of the limit in memory_policy.hpp.
 
 #include "actors/memory_policy.hpp"
 
@@ -14,52 +15,61 @@ namespace troupe {
 
 class value_cache;
 
+/// The state of the search indexes, as far as it matters for memory.
 enum class index_state : std::uint8_t {
   ready,    ///< also if there is nothing to index
   building, ///< the indexes will take more memory than they have now
-  missing,  ///< they do not fit
+  missing,  ///< they were given up, because they do not fit into memory
 };
 
-/// Any thread may use it. This class measures nothing and has no limit; trouped derives one that does.
+/// Any thread may use it. This base class measures nothing, and by default has no limit; trouped derives a
+/// class that measures its process.
 class node_memory {
 public:
   explicit node_memory(std::uint64_t limit = 0) : limit_(limit) {}
   virtual ~node_memory() = default;
 
-  /// 0: there is none.
+  /// Returns the memory limit, or 0 if there is none.
   std::uint64_t limit() const { return limit_; }
-  /// As last measured.
+  /// Returns the resident bytes of the last measurement.
   std::uint64_t resident() const { return resident_; }
-  /// Takes a few microseconds.
+  /// Measures the resident bytes, stores them for resident(), and returns them. Takes a few microseconds.
   std::uint64_t measure() { return resident_ = read_resident(); }
 
-  /// Of the resident bytes, those that lie between live objects and that the allocator will use again.
+  /// Returns how many of the resident bytes are free gaps between live objects, which the allocator will use
+  /// again. The figure is that of the last release.
   virtual std::uint64_t reusable() const { return 0; }
-  /// Has freed memory returned to the system, on another thread.
+  /// Asks another thread to return freed memory to the system, and does not wait for that.
   virtual void release_soon() {}
 
-  /// Whether so many more bytes stay below the ceiling. May block while freed memory is returned.
+  /// Measures, and returns whether the process would stay below the ceiling with so many more bytes; always
+  /// true without a limit. Before it says no, it returns freed memory to the system, which may block.
   bool fits(std::uint64_t bytes) {
     const auto is_below = [&] { return measure() + bytes < bytes_at(memory_mark::ceiling, limit_); };
     if (limit_ == 0 || is_below()) return true;
     release();
     return is_below();
   }
+  /// Returns whether the last measurement has reached memory_mark::tight; always false without a limit.
   bool is_tight() const { return limit_ != 0 && resident_ >= bytes_at(memory_mark::tight, limit_); }
-  /// For a cache that usually has so many bytes.
+  /// Returns how large a cache may be that normally has `usual` bytes: while memory is tight, at most 1/32 of
+  /// the limit.
   std::uint64_t cache_room(std::uint64_t usual) const {
     return is_tight() ? std::min(usual, limit_ / 32) : usual;
   }
-  /// For one short step, such as parsing a body. Small ones always go on.
+  /// Returns how much one short step, such as parsing a body, may allocate: what is left below the ceiling,
+  /// but at least 4 MiB, so that small steps always go on. Returns UINT64_MAX without a limit.
   std::uint64_t transient_room() const {
     constexpr std::uint64_t least = 4 << 20;
     return limit_ == 0 ? UINT64_MAX : std::max(least, bytes_below(memory_mark::ceiling, limit_, resident_));
   }
-  /// Whether bodies of so many bytes, which are in memory, can be parsed. Near the limit as fits().
+  /// Returns whether there is room to parse request bodies of so many bytes, which are already in memory.
+  /// Unless the process would stay below half of its limit, it calls fits(), and so may block.
   bool fits_requests(std::uint64_t bytes) {
     return resident_ + bytes * request_copies < limit_ / 2 || fits(bytes * (request_copies - 1));
   }
-  /// For all request bodies and unread answers.
+  /// Returns how many bytes all request bodies and unread answers may have together, including the present
+  /// ones, so that their copies stay below the ceiling. Returns UINT64_MAX without a limit.
   std::uint64_t request_room() const {
     if (limit_ == 0) return UINT64_MAX;
     const std::uint64_t all = resident_;
@@ -71,15 +81,17 @@ public:
   // From the Raft actor.
   std::atomic<std::uint64_t> data_bytes = 0; ///< the logical bytes
   // From the front end.
-  std::atomic<std::uint64_t> request_bytes = 0;
+  std::atomic<std::uint64_t> request_bytes = 0; ///< request bodies and unread answers
   // From the value readers.
-  std::atomic<std::uint64_t> loading_bytes = 0;
+  std::atomic<std::uint64_t> loading_bytes = 0; ///< reserved for values that are being loaded from disk
   // From the indexer.
   std::atomic<std::uint64_t> text_index_bytes = 0;
   std::atomic<std::uint64_t> vector_index_bytes = 0;
-  std::atomic<std::uint64_t> indexed = UINT64_MAX; ///< entries after this log index will grow the indexes
-  /// Of the entries up to this log index, only `queued_bytes` will. It is written after those, and read
-  /// before.
+  /// The log index that the search indexes have reached; later entries will make them grow. UINT64_MAX: the
+  /// indexes keep no documents.
+  std::atomic<std::uint64_t> indexed = UINT64_MAX;
+  /// The entries up to this log index are indexed, except for changes of `queued_bytes` that wait in the
+  /// indexer. Write `queued_bytes` before this figure, and read it afterwards.
   std::atomic<std::uint64_t> fetched = 0;
   std::atomic<std::uint64_t> queued_bytes = 0;
   std::atomic<index_state> indexes = index_state::ready;
@@ -87,11 +99,11 @@ public:
   std::atomic<bool> snapshot_needs_room = false; ///< the indexes have to give up their memory
 
 private:
-  /// How often a request or an answer is held while it is parsed or rendered.
+  /// How many copies of a request or an answer are in memory while it is parsed or rendered.
   static constexpr unsigned request_copies = 4;
 
   virtual std::uint64_t read_resident() { return 0; }
-  /// As release_soon(), on this thread.
+  /// Returns freed memory to the system, on the calling thread.
   virtual void release() {}
 
   std::uint64_t limit_;

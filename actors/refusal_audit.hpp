@@ -14,10 +14,11 @@ namespace troupe {
 class refusal_audit {
 public:
   static constexpr std::int64_t period_ms = 10'000;
-  static constexpr unsigned lines_max = 20; ///< in a period, for each of the two kinds
+  static constexpr unsigned lines_max = 20; ///< in a period, for each of `forbidden` and `unauthenticated`
 
-  /// Ignores other refusals. The kinds are counted apart, so that callers without a token cannot hide what a
-  /// user has tried.
+  /// Writes an audit line for a refusal of the kind `forbidden` or `unauthenticated`, and ignores other
+  /// kinds. Beyond lines_max it only counts the refusal. The two kinds are counted apart, so that callers
+  /// without a token cannot hide what a user has tried. `table` supplies the caller's name.
   void add(const storage::access_table& table, caller_id caller, const refusal& why) {
     if (why.kind != refusal_kind::forbidden && why.kind != refusal_kind::unauthenticated) return;
     if ((why.kind == refusal_kind::forbidden ? forbidden_ : unauthenticated_)++ < lines_max)
@@ -26,6 +27,7 @@ public:
       ++left_out_;
   }
 
+  /// Begins a new period if the last is over, and writes how many refusals got no line in it, if any did.
   void time_passed(std::int64_t now_ms) {
     if (now_ms < period_end_ms_) return;
     period_end_ms_ = now_ms + period_ms;

@@ -14,6 +14,7 @@ struct side_worker_state {
 };
 using side_worker_pointer = side_worker_actor::stateful_pointer<side_worker_state>;
 
+/// Runs each long_job to its end, one at a time, and answers it with long_job_done.
 side_worker_actor::behavior_type side_worker_behavior(side_worker_pointer self);
 
 } // namespace troupe

@@ -11,13 +11,15 @@
 
 namespace troupe {
 
-/// For a request that only reads. The caller is not told the node's paths.
+/// Logs the damage, and returns the refusal for a request that only reads. The caller is told to ask another
+/// node, and is not told this node's paths.
 inline refusal refusal_for(const unreadable_value& why) {
   spdlog::error("values: DAMAGED; check the disk, and replace this node: {}", why.what());
   return {refusal_kind::not_ready, 1'000, "a value on this node's disk cannot be read; ask another node"};
 }
 
-/// Anything else stops the node.
+/// Installs an exception handler in the actor: an unreadable_value that it does not catch ends the actor, and
+/// has the supervisor stop the node. Other exceptions get CAF's default handling.
 inline void stop_at_unreadable_value(caf::scheduled_actor& self, const supervisor_actor& supervisor) {
   static constexpr std::string_view advice = ". Replace this node; if no majority is left without it, "
                                              "`troupe recover` names the lost keys and saves the "

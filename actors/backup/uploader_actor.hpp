@@ -1,6 +1,7 @@
 #pragma once
 
-// The uploader: lends backup::uploader a thread, so that a slow target holds up nothing else.
+// The uploader actor runs backup::uploader on a thread of its own, so that a slow backup target holds up
+// nothing else.
 
 #include "actors/messages/uploader_messages.hpp"
 #include "backup/uploader.hpp"
@@ -15,13 +16,15 @@ struct uploader_state {
   static inline const char* name = "uploader";
 
   std::shared_ptr<backup::uploader> core;
-  caf::strong_actor_ptr raft;
-  term_t term; ///< of the last order
-  bool step_sent = false;
-  std::string logged_problem;
+  caf::strong_actor_ptr raft; ///< the sender of the last order, which gets the upload_progress
+  term_t term;                ///< the term of the last order
+  bool step_sent = false;     ///< An upload_step is in this actor's mailbox.
+  std::string logged_problem; ///< the failure that was logged; empty while uploads work
 };
 using uploader_pointer = uploader_actor::stateful_pointer<uploader_state>;
 
+/// Carries out each upload order with `core`, and answers it with an upload_progress. Longer work goes on in
+/// steps between the orders. After an order that has `is_last`, the actor quits without an answer.
 uploader_actor::behavior_type uploader_behavior(uploader_pointer self,
                                                 std::shared_ptr<backup::uploader> core);
 

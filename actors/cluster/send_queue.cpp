@@ -108,7 +108,6 @@ void send_queue::drop_waiting_if(Predicate is_useless) {
   std::erase_if(waiting_, [&](const item& i) { return is_useless(i.carries); });
 }
 
-/// Proposals are never dropped: nobody would repeat them.
 void send_queue::drop_earlier_terms(const peer_message& m) {
   if (const auto term = term_of_sender(m); term > term_) {
     term_ = term;

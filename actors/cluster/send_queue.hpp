@@ -29,28 +29,34 @@
 
 namespace troupe {
 
-/// About the size of the encoded message.
+/// Returns roughly how many bytes the message has when it is encoded, without encoding it.
 std::size_t estimated_size(const peer_message& m);
 
-/// One for each connection and direction. `in_flight` is always the bytes of all frames that were sent and
-/// are not acknowledged.
+/// There is one queue for each connection and direction. It sends nothing itself. In all methods, the caller
+/// passes as `in_flight` the bytes of all frames that it has sent and that are not acknowledged.
 class send_queue {
 public:
-  /// `bytes_max`: of what waits and is in flight together. `messages_max`: of what waits.
+  /// `bytes_max` bounds the bytes that wait and those in flight together. `messages_max` bounds the number of
+  /// messages that wait.
   send_queue(std::size_t bytes_max, std::size_t messages_max)
       : bytes_max_(bytes_max), messages_max_(messages_max) {}
 
   struct sorted {
-    std::vector<peer_message> at_once; ///< to be sent before the next slice
-    std::vector<peer_message> refused; ///< the queue is full
+    std::vector<peer_message> at_once; ///< The caller has to send these before the next slice.
+    std::vector<peer_message> refused; ///< These would have to wait, but the queue is full.
   };
-  /// Keeps the messages that have to wait. Below levels::slices none does.
+  /// Queues the messages that have to wait, and returns the others, together with the heartbeat that goes
+  /// ahead of waiting appends. Repeated snapshot chunks and entries are left out. `level` is the feature
+  /// level at which the messages are encoded; below levels::slices all of them are returned to be sent at
+  /// once.
   sorted add(std::vector<peer_message> messages, feature_level level, std::size_t in_flight);
 
-  /// The payload for the frame with this number, which the caller has to send. None: nothing waits, or the
-  /// window is full.
+  /// Returns the next slice of the first waiting message, which the caller has to send as the frame with the
+  /// number `frame`. Returns nothing if no message waits, or if the window is full while an earlier slice is
+  /// not acknowledged.
   std::optional<std::string> next_slice(std::uint64_t frame, std::size_t in_flight);
-  /// The other end has taken all frames up to this one; `bytes` of them since the last call.
+  /// Records that the other end has received all frames up to `frame`. `bytes` is the size of those that it
+  /// has acknowledged since the last call.
   void acknowledged(std::uint64_t frame, std::size_t bytes);
   void time_passed(std::int64_t now_ms) { window_.time_passed(now_ms); }
 
@@ -61,32 +67,43 @@ private:
     kind of = kind::other;
     term_t term;
     index_t previous;         ///< entries: previous_index; chunk: the index of the snapshot
-    index_t last;             ///< entries: equal to `previous` if there are none
-    std::uint64_t offset = 0; ///< chunk
+    index_t last;             ///< entries: the last index; equal to `previous` if there are none
+    std::uint64_t offset = 0; ///< chunk: its position in the snapshot file
     friend bool operator==(const extent&, const extent&) = default;
   };
+  /// A message that waits.
   struct item {
     extent carries;
     std::size_t size = 0; ///< estimated
-    peer_message message; ///< until it is encoded
+    peer_message message; ///< moved out when it is encoded
     feature_level level = feature_level_first;
-    std::string encoded = {}; ///< empty until it is the first that waits
-    std::size_t sent = 0;     ///< bytes of `encoded`
+    std::string encoded = {}; ///< empty until next_slice() first finds it at the front
+    std::size_t sent = 0;     ///< the bytes of `encoded` that have left in slices
   };
+  /// A message whose slices have all been sent, the last of them in `last_frame`.
   struct sent_item {
     extent carries;
     std::uint64_t last_frame = 0;
   };
 
-  /// None: the message passes the queue.
+  /// Returns what the message carries; its kind is `other` for forwarded proposals and for large messages.
+  /// Returns nothing for any other message, which overtakes the queue.
   static std::optional<extent> extent_of(const peer_message& m);
+  /// If `m` shows that this node has entered a new term, drops the waiting appends and snapshot chunks of
+  /// earlier terms. Proposals are never dropped: nobody would repeat them.
   void drop_earlier_terms(const peer_message& m);
+  /// Drops the waiting messages for whose extent `is_useless` returns true, even one that is partly sent.
   template <class Predicate>
   void drop_waiting_if(Predicate is_useless);
-  /// False: nothing is left to send.
+  /// Removes from an append the leading entries that already wait or are in transit, and drops the waiting
+  /// messages that `m` supersedes. Returns false if `m` is not to be sent, because it is a snapshot chunk
+  /// that already waits or is in transit. An append that loses all its entries is still sent, as a heartbeat.
   bool leave_out_repeated(peer_message& m);
+  /// Returns whether a message must be queued: if others wait, or if it would fill more than half of the
+  /// window. An append without entries waits only behind other appends, and not if its previous_index is 0.
   bool has_to_wait(const extent& e, std::size_t size, std::size_t in_flight) const;
-  /// False: there is no room, and `next` is unchanged.
+  /// Moves `next` to the end of the queue; a heartbeat replaces an equal one that waits there. Returns false,
+  /// and leaves `next` unchanged, if the queue has no room.
   bool keep(item& next, std::size_t in_flight);
 
   std::size_t bytes_max_;
@@ -95,8 +112,8 @@ private:
   std::deque<sent_item> in_transit_; ///< sent in slices, not acknowledged
   std::deque<item> waiting_;         ///< the first may be sent in part
   std::size_t waiting_bytes_ = 0;
-  term_t term_;                   ///< the newest one of this node that the queue has seen
-  std::uint64_t last_slice_ = 0;  ///< frame; 0: it is acknowledged
+  term_t term_;                   ///< the newest term of this node that the queue has seen
+  std::uint64_t last_slice_ = 0;  ///< the frame of the last slice; 0 once that is acknowledged
   std::uint64_t timed_slice_ = 0; ///< the frame whose round trip is measured; 0: none
   std::int64_t timed_since_ms_ = 0;
 };

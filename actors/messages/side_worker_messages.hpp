@@ -10,7 +10,8 @@
 
 namespace troupe {
 
-/// Work that sends no message. Its sender must not touch what it uses until the answer has come.
+/// Asks the side worker to call `run` on its thread, and to answer with long_job_done. `run` must send no
+/// message, and the sender must not touch the data that it uses until the answer has come.
 struct long_job {
   std::function<void()> run;
 };

@@ -7,7 +7,8 @@
 
 namespace troupe {
 
-/// From an actor that has work with deadlines: its next tick comes after its shorter period.
+/// Asks the ticker to send `receiver` its next tick after its shorter period (ticked::soon_every). It holds
+/// for one tick. An actor sends it while it has work with deadlines.
 struct tick_soon {
   caf::actor_addr receiver;
 };

@@ -9,17 +9,20 @@
 
 namespace troupe {
 
-/// This node no longer leads.
+/// Tells the uploader to give up its present work, because this node no longer leads or is quarantined.
 struct stop_uploading {};
+/// The uploader sends this to itself, to go on with its work after the messages that have arrived meanwhile.
 struct upload_step {};
-/// The node stops, and takes no more requests. The uploader gets its last order, after which it ends.
+/// Tells the Raft actor that the node stops, and takes no more requests. The Raft actor then gives the
+/// uploader its last order, after which that ends.
 struct end_backup {};
 
-/// Answers an order, and tells of a full backup that has ended.
+/// Reports the state of the backup to the Raft actor: in answer to an order, when a full backup has been
+/// uploaded, and when the uploader has no work left.
 struct upload_progress {
-  term_t term; ///< of the last order
+  term_t term; ///< the term of the last order
   backup::upload_report report;
-  bool answers_order = false;
+  bool answers_order = false; ///< false: it follows an upload_step
 };
 
 using uploader_actor = caf::typed_actor<
@@ -30,7 +33,7 @@ using uploader_actor = caf::typed_actor<
     // from itself: go on with a full backup, or with retention
     caf::reacts_to<upload_step>>;
 
-/// Sent when the uploader has been spawned, and again when it was replaced.
+/// Gives the Raft actor the uploader when that has been spawned, and again when it was replaced.
 struct uploader_ready {
   uploader_actor uploader;
 };

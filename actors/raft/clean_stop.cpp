@@ -33,7 +33,6 @@ bool clean_stop::waits_for_checkpoint() const {
   return log.durable_index < log.last_index || ctx_.leader_link();
 }
 
-/// Until the next leader is known the transferee may still need this node's vote.
 bool clean_stop::waits_for_next_leader() const {
   return transfers_ && (ctx_.leads() ? static_cast<bool>(ctx_.core->transferee()) : !ctx_.has_leader());
 }

@@ -15,20 +15,30 @@ class clean_stop {
 public:
   explicit clean_stop(raft_context& ctx) : ctx_(ctx) {}
 
-  /// ready_to_stop follows, at once if there is nothing to wait for. The supervisor limits the wait.
+  /// Begins the stop: proposes a checkpoint, and transfers the leadership if this node leads. Sends
+  /// ready_to_stop when both are done, or at once if there is nothing to wait for. The supervisor limits the
+  /// wait.
   void begin();
-  /// Call after the core's output was processed.
+  /// Sends ready_to_stop, once, if the stop has begun and nothing is left to wait for. Call it after the
+  /// output of the consensus core was processed.
   void advance();
 
 private:
+  /// Proposes a checkpoint: an entry that changes no key and only records log time. Returns false if there is
+  /// none to wait for, because no key is due to expire, the disk is full, or no leader got the proposal.
   bool propose_checkpoint();
+  /// Returns whether the checkpoint is not yet durable here and may still become so, because entries are
+  /// being written or there is a link to a leader.
   bool waits_for_checkpoint() const;
+  /// Returns whether the transfer that begin() started is under way, or has left no known leader yet. Until
+  /// the next leader is known, the transferee may still need this node's vote.
   bool waits_for_next_leader() const;
 
   raft_context& ctx_;
   bool stopping_ = false;
-  bool transfers_ = false;
-  std::optional<index_t> checkpoint_; ///< the first entry after begin(); any entry records log time
+  bool transfers_ = false; ///< begin() has started a leadership transfer.
+  /// The first log index after begin(); any entry there records log time. None: no checkpoint was proposed.
+  std::optional<index_t> checkpoint_;
 };
 
 } // namespace troupe

@@ -20,7 +20,6 @@ void first_administrator::advance() {
   }
 }
 
-/// While a node applies its log again, its access table is one of the past.
 bool first_administrator::has_caught_up() {
   if (read_index_) return *read_index_ <= ctx_.facts.applied;
   if (!ctx_.has_leader() || std::exchange(asked_, true)) return false;

@@ -14,13 +14,16 @@ namespace troupe {
 /// would take all nodes out of service at once.
 inline constexpr feature_level ready_level = levels::expiry;
 
-/// Whether it takes an operator to reach this level: the level is held, or a member runs an older version.
+/// Returns whether it takes an operator to reach this feature level: the level is held, or a member runs an
+/// older version. Precondition: the cluster has formed, and is below that level.
 bool level_is_kept_below(const raft_context& ctx, feature_level level);
-/// One sentence. Precondition: access control is off.
+/// Returns one sentence, for a refusal or the log, that says what the first administrator waits for.
+/// Precondition: access control is off.
 std::string why_no_administrator(const raft_context& ctx);
 
-/// Refuses readiness probes until the level has risen, and all clients while the first administrator is
-/// awaited.
+/// Returns a refusal if the request comes too early, and otherwise nothing. While the first administrator is
+/// awaited, it refuses all clients, but not the requests of members on the peer port. Below ready_level it
+/// refuses readiness probes, unless a leader is known and it takes an operator to reach that level.
 std::optional<refusal> refuse_until_ready(const raft_context& ctx, const request& r);
 
 } // namespace troupe

@@ -43,7 +43,6 @@ bool lease_reads::accept(const request& r, const read_request& read, const answe
   return true;
 }
 
-/// Without a leader the read keeps waiting.
 void lease_reads::ask(waiting_read& w) {
   if (ctx_.leads())
     count(w.question, [this](lease_times_answer& a) { leader_answered(a); });

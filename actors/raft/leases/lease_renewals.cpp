@@ -28,7 +28,6 @@ std::optional<refusal> lease_renewals::authorize(caller_id author) const {
   return storage::authorize(ctx_.facts.access, author, lease_query{});
 }
 
-/// Without a leader the renewal keeps waiting. Renewing twice does no harm.
 void lease_renewals::submit(waiter& w) {
   if (ctx_.facts.applied < w.not_before) return;
   if (auto why = authorize(w.author)) return renewals_.reply(w, *std::move(why));
@@ -147,7 +146,6 @@ void lease_renewals::applied(const applied_notice& notice) {
   answer_those_that_wait();
 }
 
-/// Nobody waits for the leader's answer to this.
 void lease_renewals::keep_alive(renewal& r) {
   if (!r.count_again || !r.count_again->passed(ctx_.now_ms)) return;
   r.count_again = ctx_.due_in(count_again_ms);

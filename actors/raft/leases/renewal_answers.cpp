@@ -17,8 +17,6 @@ void renewal_answers::applied(const applied_notice& notice) {
   }
 }
 
-/// Follows state_machine::may_use() for the lease of another user. It says no also if that is in doubt,
-/// because only the first and the last key are known here.
 bool renewal_answers::may_share(const storage::lease_change& lease,
                                 const storage::access_rights& rights) const {
   const bool goes_by_keys = !lease.owner || (lease.shared && lease.keys != 0);

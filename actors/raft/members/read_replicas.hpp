@@ -6,7 +6,10 @@
 
 namespace troupe {
 
-/// Makes at most one change, if this node leads. Call about once a second.
+/// Proposes at most one change of the membership, if this node leads and the feature level has read replicas.
+/// It removes a replica that has been silent for too long, or whose place a node with a new data directory
+/// takes, and records a replica's new addresses. Otherwise it adds a waiting replica, if the configuration
+/// allows replicas and the membership has room. Call it about once a second.
 void maintain_read_replicas(raft_context& ctx);
 
 } // namespace troupe

@@ -29,7 +29,6 @@ void backup_schedule::leader_changed() {
   if (is_on()) peer_reported_ms_ = ctx_.now_ms;
 }
 
-/// Entries of earlier terms may have been committed long ago.
 void backup_schedule::note_commit(const std::vector<entry>& entries) {
   if (stop_) stop_->seen.add(entries.front().index, entries.back().index, ctx_.options.unix_ms());
   if (!leading_) return;
@@ -103,8 +102,6 @@ void backup_schedule::confirm() {
   });
 }
 
-/// A deposed leader may see its last entries commit long after its successor has, and would date them too
-/// late.
 void backup_schedule::confirm_again() {
   leading_->step = phase::confirming;
   reads_.confirm_leadership([this, round = rounds_](auto commit) {
@@ -114,7 +111,6 @@ void backup_schedule::confirm_again() {
   });
 }
 
-/// Only the applied entry has a known revision.
 void backup_schedule::fix_order() {
   leading_->step = phase::syncing;
   order_.last = ctx_.facts.applied;

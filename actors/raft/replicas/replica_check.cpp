@@ -116,7 +116,6 @@ void replica_check::peer_reported(const node_id& from, const replica_report& rep
   if (compared_unix_ms_ == 0) compared_unix_ms_ = report.compared_unix_ms;
 }
 
-/// It may have a new directory. If it still differs, it says so.
 void replica_check::peer_connected(const node_id& peer) {
   peers_.erase(peer);
   if (compared_unix_ms_ != 0) reports_left_ = repetitions;

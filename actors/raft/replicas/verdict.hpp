@@ -1,6 +1,6 @@
 #pragma once
 
-// What the hashes of the nodes at one log index prove. Pure.
+// Decides what the hashes of the nodes at one log index prove. The functions have no side effects.
 
 #include "base/entry.hpp"
 #include "command/replicas.hpp"
@@ -13,17 +13,21 @@ namespace troupe {
 
 using node_predicate = std::function<bool(const node_id&)>;
 
-/// `answers` has every member. Only hashes of the most frequent version are compared. No further node is
-/// quarantined, and the hash of one that is counts neither for nor against any node.
+/// Returns the state of each member by its hash; `answers` must have every member. A node is `not_compared`
+/// without a hash of the most frequent hash version. It `agrees` if a majority of the voters has its hash, or
+/// if no compared node has another; otherwise it `differs`. No further node is quarantined. One that is stays
+/// so unless a majority has its hash, and its hash counts neither for nor against any node.
 std::vector<replica_result> judge_hashes(const membership& members,
                                          const std::map<node_id, hash_answer>& answers,
                                          const node_predicate& is_quarantined);
 
+/// Returns whether any node of the comparison differs or is quarantined.
 bool has_difference(const comparison& done);
-/// Whether the voters that agree are a majority.
+/// Returns whether the voters that agree are a majority of all voters.
 bool has_majority(const membership& members, const comparison& done);
 
-/// The result of a comparison that found a difference, and of the one that was to confirm it. A node is
+/// Returns the final result of a comparison that found a difference, and of the `second` that was to confirm
+/// it. That is `first` if the second found no difference. Otherwise it is `second`, in which a node is
 /// quarantined if it differed from a majority both times.
 comparison confirmed(const membership& members, const comparison& first, comparison second);
 

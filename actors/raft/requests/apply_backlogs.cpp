@@ -19,7 +19,6 @@ void apply_backlogs::applied() {
   if (has_backlog_ && ctx_.facts.applied >= sent_by_last_tick_) tell_peers(false);
 }
 
-/// Entries are a backlog once they have waited from one tick to the next.
 void apply_backlogs::judge_own_backlog() {
   const auto awaited = std::exchange(sent_by_last_tick_, sent_);
   const auto committed = std::exchange(committed_by_last_tick_, ctx_.core ? ctx_.core->commit() : index_t{});
@@ -39,7 +38,6 @@ void apply_backlogs::time_passed(bool holds_write) {
   if (waited_ms_ >= wait_ms_max || patience_left_ms_ == 0) behind_.clear();
 }
 
-/// A report is not repeated. If the end of a backlog is lost, this node soon gives up on it.
 void apply_backlogs::peer_reported(const node_id& from, const apply_backlog& report) {
   if (behind_.empty()) admitted_ = waited_ms_ = 0;
   if (report.exists && is_voter(from) && ctx_.peers.find(from) != nullptr)

@@ -14,14 +14,18 @@
 namespace troupe {
 
 struct write_work_limits {
-  storage::work_t light = 250'000;     ///< A write of at most this work never waits.
-  storage::work_t window = 20'000'000; ///< of the costly writes that are on their way; one may exceed it
+  storage::work_t light = 250'000; ///< A write of at most this work never waits.
+  /// The most work that the costly writes on their way may have together. A write that is alone may exceed
+  /// it.
+  storage::work_t window = 20'000'000;
 };
 
-/// Pure; one owner. It knows writes by their numbers, and pending_writes bounds them.
+/// Does no I/O, and is not thread-safe. It knows writes only by their numbers, and pending_writes bounds how
+/// many there are. In all methods, the caller passes as `on_the_way` the sum of the charges of the writes
+/// that have been admitted and are not answered yet, and the charge for the backlogs of peers.
 class costly_writes {
 public:
-  /// None: the work depends on the state, and is not known yet.
+  /// The work of a write. It is empty if the work depends on the state, and is not known yet.
   using estimate = std::optional<storage::work_t>;
   /// A write that may go on, and what it counts for until it is answered.
   struct admitted {
@@ -31,37 +35,44 @@ public:
 
   explicit costly_writes(write_work_limits limits) : limits_(limits) {}
 
-  /// A write of unknown work fills the window.
+  /// Returns how much of the window a write takes: 0 if it is light, all of it if its work is unknown, and
+  /// otherwise its work.
   storage::work_t charge_of(estimate work) const {
     if (!work) return limits_.window;
     return *work <= limits_.light ? 0 : *work;
   }
-  /// `on_the_way` is the sum of the charges of the writes that have gone on.
+  /// Returns whether a new write has to be queued with add(): it is not light, and either others wait or it
+  /// does not fit into the window.
   bool must_wait(estimate work, storage::work_t on_the_way) const {
     return charge_of(work) != 0 && (!waiting_.empty() || !fits(work, on_the_way));
   }
+  /// Queues a write. Writes are admitted in the order of their numbers.
   void add(std::uint64_t number, estimate work);
   void remove(std::uint64_t number) { waiting_.erase(number); }
   bool empty() const { return waiting_.empty(); }
 
-  /// Returns the next writes whose work has to be estimated; none while estimated() is still to be called.
+  /// Returns the next waiting writes of unknown work, at most estimated_at_once. The caller has them
+  /// estimated and then calls estimated(); until it does, this returns none.
   std::vector<std::uint64_t> to_estimate();
-  /// Takes the estimates for the first of those, and removes and returns the writes that are light.
+  /// Takes the estimates for the writes of the last to_estimate(), in their order. If there are fewer, the
+  /// other writes will be returned again. Removes and returns the writes that turn out to be light.
   std::vector<std::uint64_t> estimated(const std::vector<storage::work_t>& work);
-  /// Removes and returns the oldest write if it may go on.
+  /// Removes and returns the oldest write if it fits into the window. Otherwise it returns nothing, even if a
+  /// later one would fit.
   std::optional<admitted> admit_next(storage::work_t on_the_way);
 
 private:
   static constexpr std::size_t estimated_at_once = 256;
 
+  /// Returns whether the window has room for the write. An empty window has room for any write.
   bool fits(estimate work, storage::work_t on_the_way) const {
     return on_the_way == 0 || on_the_way + charge_of(work) <= limits_.window;
   }
 
   write_work_limits limits_;
   std::map<std::uint64_t, estimate> waiting_;
-  std::vector<std::uint64_t> unknown_;    ///< Some of them may have left `waiting_`.
-  std::vector<std::uint64_t> estimating_; ///< likewise
+  std::vector<std::uint64_t> unknown_;    ///< still to be estimated; some may have left `waiting_`
+  std::vector<std::uint64_t> estimating_; ///< being estimated; some may have left `waiting_`
 };
 
 } // namespace troupe

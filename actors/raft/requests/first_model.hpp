@@ -15,21 +15,26 @@ public:
 
   explicit first_model(const raft_context& ctx) : ctx_(ctx) {}
 
-  /// Whether the request depends on a model that this node's configuration names and the cluster lacks so
-  /// far.
+  /// Returns whether the request has to wait, because it depends on a model that this node's configuration
+  /// names and the cluster lacks so far.
   bool is_awaited_by(const request& r) const { return is_awaited() && depends_on_model(r); }
-  /// Call several times a second.
+  /// Ends the waiting for good once a leader has been known for patience_ms, or if this node has restarted
+  /// under a leader that was there before. Call it several times a second.
   void time_passed();
 
 private:
   bool is_awaited() const { return expected_ && !ctx_.facts.has_model && can_be_set(); }
+  /// Returns whether the leader can be expected to set the model. It cannot if the model is only for an empty
+  /// cluster and this one has data, or if the model needs a feature level that takes an operator to reach.
   bool can_be_set() const;
+  /// Returns true for a write that is embedded or has its vectors checked, for a linearizable search that is
+  /// by meaning or is a readiness probe, and for a collections_request.
   static bool depends_on_model(const request& r);
 
   const raft_context& ctx_;
   bool expected_ = ctx_.options.models.front().provider != embedding_provider::none;
-  term_t first_term_;           ///< This process has started in it.
-  std::optional<deadline> due_; ///< It runs while a leader is known.
+  term_t first_term_;           ///< the term in which this process has started
+  std::optional<deadline> due_; ///< the end of the patience; none while no leader is known
 };
 
 } // namespace troupe

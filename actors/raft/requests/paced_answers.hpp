@@ -13,10 +13,11 @@ namespace troupe {
 
 class paced_answers {
 public:
-  /// A write is a bulk from so many operations or bytes on.
+  /// A write is a bulk write if it gives or patches at least so many values, or its command has at least so
+  /// many bytes.
   static constexpr std::size_t bulk_operations = 16;
   static constexpr std::size_t bulk_bytes = 64 << 10;
-  /// Further answers do not wait.
+  /// The most answers that wait. Further ones are sent at once.
   static constexpr std::size_t waiting_max = 1'024;
   /// An answer waits at most this long, and no longer than a fifth of the time that its request has left:
   /// after a quarter, the C++ client would leave this node.
@@ -24,18 +25,22 @@ public:
 
   explicit paced_answers(raft_context& ctx) : ctx_(ctx) {}
 
-  /// Answers a write that has been applied, now or later.
+  /// Answers a write that has been applied. The answer waits if it was a successful bulk write, not a
+  /// replayed one, and the range of its keys overlaps the congested keys. Otherwise it is sent at once.
   void answer_write(const pending_write& w, command_result result);
+  /// Replaces the key ranges in which the indexer has a backlog, and sends the answers that no longer have to
+  /// wait.
   void congestion_changed(key_ranges keys);
-  /// Call several times a second.
+  /// Sends the answers that have waited long enough, or whose keys are no longer congested. Call it several
+  /// times a second.
   void answer_overdue();
 
 private:
   struct waiting {
     answer_sink_actor caller;
     answer what;
-    key_ranges::range keys; ///< from the first that it wrote to the last
-    deadline due;
+    key_ranges::range keys; ///< from the first key that it wrote to the last
+    deadline due;           ///< when the answer is sent in any case
   };
 
   raft_context& ctx_;

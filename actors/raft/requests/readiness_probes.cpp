@@ -18,8 +18,6 @@ void readiness_probes::advance() {
   std::erase_if(waiting_, [this](waiting& probe) { return try_to_answer(probe); });
 }
 
-/// The commit index of a follower says nothing about the entries that it has not received, so only a read
-/// index can show that a node has caught up.
 void readiness_probes::measure_lag() {
   const bool was_paused = ctx_.now_ms - std::exchange(measured_ms_, ctx_.now_ms) > lag_ms_max;
   if (was_paused || !ctx_.has_leader() || ctx_.core->installs_snapshot()) {

@@ -41,7 +41,6 @@ void entry_applier::add(std::vector<entry> entries) {
   std::ranges::move(entries, std::back_inserter(waiting_));
 }
 
-/// Returns false if the entry stays, because it needs more work or a later version.
 bool entry_applier::apply_next(storage::work_budget& step) {
   const auto& e = waiting_.front();
   // A snapshot that was installed in the meantime may cover the entry.

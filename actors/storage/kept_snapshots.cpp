@@ -52,7 +52,6 @@ void kept_snapshots::remove_older_than(const storage::snapshot_info& info, bool 
   if (!removed) spdlog::warn("snapshot: old files were not removed: {}", removed.error().detail);
 }
 
-/// Otherwise it would count among the snapshots that are kept, in place of an intact one.
 void kept_snapshots::remove_damaged() {
   if (auto gone = ctx_.files.remove(damaged_->path); !gone && gone.error().code != errc::not_found)
     spdlog::warn("snapshot: the damaged file was not removed: {}", gone.error().detail);

@@ -30,26 +30,37 @@ public:
   kept_snapshots(snapshotter_context& ctx, open_snapshots& open, std::optional<storage::snapshot_info> newest)
       : ctx_(ctx), open_(open), newest_(std::move(newest)) {}
 
-  /// Returns nothing if there is no snapshot, or from when it is found damaged until it is replaced.
+  /// Returns the newest snapshot. Returns nothing if there is none, or from when it is found damaged until it
+  /// is replaced.
   const std::optional<storage::snapshot_info>& newest() const { return newest_; }
   bool is_newest_damaged() const { return damaged_.has_value(); }
 
-  /// Records a snapshot that was written or installed, and removes old ones.
+  /// Records a snapshot that was written or installed, as the newest unless a later one is known, and removes
+  /// old files. It keeps storage::snapshots_kept of them, but only one with `keep_only_newest` or with values
+  /// on disk. `keep_only_newest` also closes the other files that followers and backups are reading.
   void add(const storage::snapshot_info& info, bool keep_only_newest = false);
-  /// Removes all that a start does not need, because the disk is full.
+  /// Closes and removes all snapshots but the newest, or removes the newest if it is damaged. Call it when
+  /// the disk is full.
   void free_space();
-  /// Has a damaged snapshot replaced, since the state in memory is intact. Any other error stops the node.
+  /// Handles a failed read of the snapshot with this index. If the file is damaged, it is closed; if it is
+  /// also the newest, the Raft actor is told to have it replaced, since the state in memory is intact. Any
+  /// other error stops the node.
   void read_failed(index_t snapshot, const error& why);
 
 private:
+  /// Makes `info` the newest snapshot, unless a later one is known. Removes a damaged file that it replaces,
+  /// and has the verification start over.
   void set_newest(const storage::snapshot_info& info);
+  /// Removes the old files, as add() says. A failure is only logged.
   void remove_older_than(const storage::snapshot_info& info, bool keep_only_newest);
+  /// Removes the file of damaged_, which would otherwise count among the snapshots that are kept, in place of
+  /// an intact one. A failure is only logged.
   void remove_damaged();
 
   snapshotter_context& ctx_;
   open_snapshots& open_;
   std::optional<storage::snapshot_info> newest_;
-  std::optional<storage::snapshot_info> damaged_;
+  std::optional<storage::snapshot_info> damaged_; ///< the newest snapshot while it is known to be damaged
 };
 
 } // namespace troupe

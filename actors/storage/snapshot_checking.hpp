@@ -11,10 +11,13 @@ public:
   snapshot_checking(snapshotter_context& ctx, kept_snapshots& kept, open_snapshots& open)
       : ctx_(ctx), kept_(kept), verified_(open.verified) {}
 
-  /// Reads about so many further bytes, and has the snapshot replaced if they are damaged.
+  /// Reads about so many further bytes of the newest snapshot, if there is one, and has it replaced if they
+  /// are damaged. An error that puts the disk in doubt stops the node, and any other is only logged.
   void verify_next(std::size_t bytes);
 
 private:
+  /// Verifies the next bytes. Opens the file if it is not open, and closes it at its end, so that the next
+  /// call starts over.
   result<void> read_on(std::size_t bytes);
 
   snapshotter_context& ctx_;

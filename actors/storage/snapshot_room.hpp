@@ -10,14 +10,16 @@
 
 namespace troupe {
 
-/// May block.
+/// Returns whether the state of a snapshot file of this size fits into memory beside all that is there. May
+/// block, as node_memory::fits() does.
 inline bool has_room_for_snapshot(node_memory& memory, std::uint64_t file_bytes) {
   constexpr unsigned state_bytes_per_file_byte = 4; // with the smallest keys and values
   return memory.fits(file_bytes * state_bytes_per_file_byte);
 }
 
-/// Blocks until the snapshot fits, or the indexer has given up all that it has. It learns of
-/// node_memory::snapshot_needs_room with its next tick.
+/// Blocks until the snapshot fits, or the indexer has given up all its memory, but for at most about 30
+/// seconds. The caller sets node_memory::snapshot_needs_room first, which the indexer sees with its next
+/// tick.
 inline void wait_for_room(node_memory& memory, std::uint64_t file_bytes) {
   constexpr std::chrono::milliseconds step{50};
   constexpr std::chrono::seconds patience{30};

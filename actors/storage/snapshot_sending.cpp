@@ -4,7 +4,6 @@
 
 namespace troupe {
 
-/// Returns the file with which the transfer began if that is still open, and otherwise the newest.
 storage::snapshot_source* snapshot_sending::source_for(index_t wanted) {
   auto& sources = open_.sources;
   if (const auto found = sources.find(wanted); found != sources.end()) return &found->second;

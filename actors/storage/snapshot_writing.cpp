@@ -65,7 +65,6 @@ void snapshot_writing::finish() {
   ctx_.out.send(snapshot_report{true, info->meta, info->bytes, {}, false, info->is_sparse});
 }
 
-/// Also removes the file if it is unfinished.
 void snapshot_writing::close_view() {
   if (current_->read_view != 0) ctx_.out.send(close_read_view{current_->read_view});
   current_.reset();
@@ -77,8 +76,6 @@ void snapshot_writing::give_up(std::string why, bool disk_full) {
   ctx_.out.send(snapshot_report{false, {}, 0, std::move(why), disk_full});
 }
 
-/// A full disk is reported, and the snapshot is tried again later. After any other error the content on disk
-/// is unknown, and the node stops.
 void snapshot_writing::write_failed(const error& why) {
   const bool disk_full = why.code == errc::disk_full;
   if (!disk_full) ctx_.fail_stop(why);

@@ -12,12 +12,14 @@
 
 namespace troupe {
 
-/// The first five go to `raft`, the next one to the supervisor, and the others to `storage`. The actor gives
-/// the answers of `storage` to the part that has asked.
+/// A message of the snapshotter. The first five types go to the Raft actor, fatal_failure to the supervisor,
+/// and the others to the storage actor, whose answers the snapshotter gives to the part that has asked.
 using snapshotter_output = std::variant<snapshot_report, snapshot_piece, chunk_stored, snapshot_received,
                                         snapshot_damaged, fatal_failure, open_read_view_request,
                                         read_view_pull, close_read_view, state_release, state_install>;
 
+/// Sends the messages of the parts to other actors, and their answers to clients. The snapshotter implements
+/// it.
 class snapshotter_outbox {
 public:
   virtual ~snapshotter_outbox() = default;
@@ -31,7 +33,7 @@ struct snapshotter_context {
   std::shared_ptr<node_memory> memory;
   snapshotter_outbox& out;
 
-  /// Stops the node, because the content of its disk is unknown.
+  /// Asks the supervisor to stop the node, because the content of its disk is unknown. The call returns.
   void fail_stop(const error& why) const {
     out.send(fatal_failure{code_of_failure(why), "snapshot: " + why.detail});
   }

@@ -89,7 +89,6 @@ void storage_reads::begin(routed_query q, storage::work_budget& turn) try {
   answers_.refuse(q.sink, q.id, refusal_for(why));
 }
 
-/// The caller may have lost its permission since the last step.
 void storage_reads::advance(begun_read one, storage::work_budget& turn) try {
   storage::work_budget step{options_.read_work};
   auto found = one.progress.advance(machine_, step);

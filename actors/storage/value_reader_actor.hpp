@@ -1,23 +1,27 @@
 #pragma once
 
-// Reads the values of an answer from disk, so that `storage` goes on meanwhile. Spawned detached.
+// A value reader loads the values of an answer from disk, so that the storage actor goes on meanwhile. Each
+// has a thread of its own.
 
 #include "actors/messages/storage_messages.hpp"
 #include "actors/node_memory.hpp"
 
 namespace troupe {
 
+/// The storage actor's handle of one value reader.
 struct value_reader {
+  /// Reads are refused as overloaded while more than this many wait for every reader.
   static constexpr long waiting_max = 1'024;
 
   value_reader_actor actor;
-  std::shared_ptr<const void> ticket = std::make_shared<char>();
+  std::shared_ptr<const void> ticket = std::make_shared<char>(); ///< Each cold_read holds a copy.
 
-  /// With the few copies of this object.
+  /// Returns how many reads wait for this reader, plus one for each of the few copies of this object.
   long waiting() const { return ticket.use_count(); }
 };
 
-/// Whether `test` holds for all values and vectors of an answer.
+/// Returns whether `test` holds for all values and vectors of an answer. It stops at the first for which it
+/// does not. `test` may change the blob that it is given.
 template <class Test>
 bool all_values(query_result& found, Test test) {
   return std::ranges::all_of(found.items, test, &key_value::value) &&
@@ -28,6 +32,8 @@ bool all_values(query_result& found, Test test) {
 /// its results are truncated if they do not fit the memory limit, or cannot be read.
 void load_values_of_write(node_memory& memory, command_result& applied);
 
+/// Loads the values of each cold_read, and sends the answer to its sink. Sends a refusal instead if they do
+/// not fit the memory limit, or cannot be read.
 value_reader_actor::behavior_type value_reader_behavior(value_reader_actor::pointer self,
                                                         std::shared_ptr<node_memory> memory);
 

@@ -10,7 +10,6 @@ result<group_filter> group_filters::parse(const std::string& text) {
   return group_filter{*std::move(parsed)};
 }
 
-/// The filter has not been asked about the earlier events, so it counts as a new one.
 void group_filters::want_from(group_filter& filter, revision_t from) {
   if (from >= filter.first_wanted) return;
   filter.first_wanted = from;

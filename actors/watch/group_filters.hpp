@@ -10,30 +10,36 @@ namespace troupe {
 struct group_filter {
   search::watch_filters::filter parsed;
   revision_t first_wanted{UINT64_MAX}; ///< No watch of the group has asked for an earlier event.
-  std::uint64_t number = 0;            ///< as in filter_verdicts
+  std::uint64_t number = 0;            ///< its number in filter_verdicts; 0 before want_from()
 };
 
 /// Matches events against the filters of all groups of a watch_table, and analyses each value once for all of
-/// them. Pure; one owner.
+/// them. Does no I/O, and is not thread-safe.
 class group_filters {
 public:
-  /// `groups` has to live as long.
+  /// `settings` are those of the keys outside of collections. `groups` must outlive this object.
   group_filters(search::text_settings settings, const watch_ranges& groups)
       : filters_(std::move(settings)), groups_(groups) {}
 
-  /// Fails if the text is no filter.
+  /// Parses the filter of a new group; no event passes it before want_from(). Fails if the text is no filter.
   result<group_filter> parse(const std::string& text);
-  /// Call before a watch of its group reads the events from this revision on.
+  /// Makes the filter apply to the events from the revision `from` on, unless it does already. It then gets a
+  /// new number, because the stored verdicts on earlier events lack it. Call it before a watch of its group
+  /// reads those events.
   void want_from(group_filter& filter, revision_t from);
-  /// Returns how the event looks through the filter, or `none` if it does not pass. Precondition: the event
-  /// has its former value.
+  /// Returns whether the event makes its key begin to match the filter, change while it matches, or cease to
+  /// match. Returns `none` if the key matches neither before nor after, or if the event is before
+  /// `first_wanted`. Unless the verdict is stored, it matches the event against the filters of all groups
+  /// that watch the key, and keeps up to `kept_bytes_max` of verdicts. Precondition: the event has its former
+  /// value, if there was one.
   key_event::match match(const group_filter& filter, revision_t revision, const key_event& e,
                          std::size_t kept_bytes_max);
 
-  /// As watch_filters::use().
+  /// Analyses values by these collections from now on, and forgets all verdicts, if the table is newer than
+  /// the last one. Returns whether it is.
   bool use(const collection_table& collections);
   void forget_events() { verdicts_.clear(); }
-  /// How many values it has analysed so far.
+  /// Returns how many values it has analysed so far.
   std::uint64_t analysed() const { return filters_.analysed(); }
 
 private:

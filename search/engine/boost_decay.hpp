@@ -1,7 +1,8 @@
 #pragma once
 
-// Boosts that decay with age or distance. read_boost() takes them for fields or conditions, as release 0.4.0
-// did, because all nodes have to agree on which settings are valid.
+// Boosts that decay with age or distance. read_boost() does not know this syntax and parses it as a field
+// name or a condition, because all nodes, also those of release 0.4.0, have to agree on which settings are
+// valid.
 
 #include "command/ranking_options.hpp"
 #include "search/engine/search_context.hpp"
@@ -9,12 +10,14 @@
 namespace troupe::search {
 
 struct boost_decay {
-  std::string field;   ///< or sort_by_distance
-  double half = 0;     ///< milliseconds or metres
-  std::string problem; ///< why it has no effect; empty: it has
+  std::string field;   ///< the field that holds the time, or sort_by_distance
+  double half = 0;     ///< the half-life: an age in milliseconds, or a distance in metres
+  std::string problem; ///< why the boost has no effect; empty if it works
 };
 
-/// Reads "published~30d" or "@distance~5km". None for other boosts, and if a field has that whole name.
+/// Parses a boost such as "published~30d" or "@distance~5km". Returns nothing for other kinds of boosts, and
+/// if a readable value has a field with that whole name, including the tilde. A decay that cannot work, for
+/// example because its field holds no times, is returned with `problem` set.
 std::optional<boost_decay> decay_of(const score_boost& boost, const search_context& c);
 
 } // namespace troupe::search

@@ -231,7 +231,6 @@ void catalog::use(const collection_table& collections) {
   plan();
 }
 
-/// Ends the rebuild if the table wants something else by now.
 void catalog::check_rebuild() {
   if (!rebuild_) return;
   const auto now = collections_at(rebuild_->at.prefix);
@@ -247,7 +246,6 @@ void catalog::check_rebuild() {
   }
 }
 
-/// The part takes all keys of its prefix over.
 void catalog::install(catalog_part made) {
   const auto prefix = made.of->settings.prefix;
   if (rebuild_ && rebuild_->built && rebuild_->at.prefix == prefix) rebuild_.reset();
@@ -284,7 +282,6 @@ void catalog::finish_rebuild() {
     note_left_out(key, true);
 }
 
-/// Begins the next rebuild. Removed collections come last: what is within a new one ends with its rebuild.
 void catalog::plan() {
   settled_ = false;
   const auto has_foreign = [](const auto& one) { return !one.second.foreign.empty(); };

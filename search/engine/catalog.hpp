@@ -1,13 +1,15 @@
 #pragma once
 
-// The engines of a node: one for each collection, and one for all other keys. Each key is in one of them. The
-// catalog owns them, and routes each change to the right one. The functions of catalog_search.hpp,
-// catalog_listing.hpp and catalog_files.hpp read them, and a catalog_loader makes a catalog from a file.
+// The catalog owns the search engines of a node: one for each collection, and one for all other keys. An
+// engine with the settings of its collection is a "part", and each key belongs to one part. The catalog
+// routes each change to the right part. The functions of catalog_search.hpp, catalog_listing.hpp and
+// catalog_files.hpp read the parts, and a catalog_loader makes a catalog from a file.
 //
 // When the collections change, the former engines go on answering while new ones are filled, one at a time,
-// from the changes of the key space and from a scan of their prefix. An engine takes over when it is
-// complete. Only "no index" takes effect at once. Until then the prefixes of engines may lie within each
-// other, and the longest one has the key.
+// from the changes of the key space and from a scan of their prefix (a "rebuild"). A new engine takes over
+// when it is complete. It does so at once if the collection is not indexed or has no documents yet. Until all
+// have taken over, the prefixes of parts may lie within each other, and a key belongs to the part with the
+// longest matching prefix.
 
 #include "command/collection_table.hpp"
 #include "search/engine/engine.hpp"
@@ -30,48 +32,59 @@ struct scan_position {
 
 /// One engine of a catalog, and the keys that it has.
 struct catalog_part {
-  collection_table::row of;    ///< the settings that it has; null: the keys outside of collections
-  std::optional<engine> index; ///< none: the collection is not indexed
+  collection_table::row of;    ///< its collection; null for the keys outside of collections
+  std::optional<engine> index; ///< none if the collection is not indexed
   /// Prefixes that other parts have taken over. Their documents are hidden, and erased in the background.
   std::vector<std::string> foreign = {};
-  std::set<std::string, std::less<>> left_out = {}; ///< the keys of too large values, and of the synonyms
-  bool has_work = false;                            ///< It is to be merged.
-  bool is_lent = false;                             ///< See catalog::lend().
+  /// The keys of values that are too large to be indexed, and the key that holds the synonyms.
+  std::set<std::string, std::less<>> left_out = {};
+  bool has_work = false; ///< merge_part() may have something to do
+  bool is_lent = false;  ///< another thread may be changing it; see catalog::lend()
 
-  /// As in a part_set.
+  /// Returns the name by which a part_set refers to this part: the prefix of its collection, or the empty
+  /// string for the keys outside of collections.
   const std::string& name() const;
 };
 
-/// Threads may call const member functions at the same time. Beside them, the owner's thread may change the
-/// parts that none of them reads, with the functions that say so. It may lend such parts to one other thread.
+/// Threads may call const member functions at the same time. Meanwhile the thread that owns the catalog may
+/// change the parts that none of them reads; the headings below say which functions change which parts. It
+/// may also lend such parts to one other thread.
 class catalog {
 public:
   using part_map = std::map<std::string, catalog_part, std::less<>>;
-  /// Fills an engine with the keys of a prefix.
+  /// The state of the running rebuild, which fills an engine with the keys of one prefix.
   struct rebuild {
-    scan_position at;
-    bool scanned = false;
-    std::optional<catalog_part> built; ///< none: a collection was removed, and its keys return to rest()
-    std::vector<collection_table::row> inside = {}; ///< without `built`: the collections that keep theirs
+    scan_position at;     ///< where the scan of the key space continues
+    bool scanned = false; ///< the scan has reached the end of the prefix
+    /// The part that is being filled. None if a collection was removed: then rest() is filled with its keys.
+    std::optional<catalog_part> built;
+    /// Only without `built`: the collections that overlap the prefix, whose keys do not go to rest().
+    std::vector<collection_table::row> inside = {};
   };
 
-  /// `settings`: of the keys outside of collections, and what collections do not set. Errors as engine::make.
+  /// Makes a catalog without collections. `settings` apply to the keys outside of collections, and are the
+  /// defaults for what a collection does not set. Fails as engine::make() does.
   static result<catalog> make(engine_settings settings);
 
   // These change the whole catalog.
 
-  /// Call it before putting values that were read together with this table.
+  /// Switches to this table of collections, and begins a rebuild if one is needed. Settings that only concern
+  /// searches take effect at once. Does nothing if the table has the current version. Call it before putting
+  /// values that were read together with this table.
   void use(const collection_table& collections);
-  /// Drops the vectors of the cluster's former model. `graph`: for all models; none: no vectors are kept.
+  /// Switches to this model of the cluster, and drops the vectors of the former one. Collections with a model
+  /// of their own keep their vectors. `graph` has the HNSW settings for all models; without it no vectors are
+  /// kept at all. Fails as engine::reset_vectors() does.
   result<void> use_model(const embedding_model& of_cluster, std::optional<vector_settings> graph);
-  /// Drops the vectors of the keys with this prefix that no collection has taken over.
+  /// Drops the vectors that rest() has for the keys with this prefix. The documents stay.
   void drop_vectors(const std::string& prefix);
-  /// Lets a complete engine take over, and begins the next rebuild. Call it when can_settle().
+  /// Lets a complete engine take over, forgets the foreign prefixes whose documents have been erased, and
+  /// begins the next rebuild. Call it when can_settle().
   void settle();
-  /// Calls merge_part() for all parts, and settles. Returns whether there is more to do. It is for programs
-  /// that do not search meanwhile.
+  /// Calls merge_part() for all parts that have work, and then settle() if possible. Returns whether there is
+  /// more to do. It is meant for programs that do not search meanwhile.
   bool merge_some();
-  /// Calls use(engine&) for all engines, also for one that is being filled.
+  /// Calls use(engine&) for all engines, also for one that is being filled, and marks them as having work.
   template <class Use>
   void change_each_engine(Use use) {
     each_part(*this, [&](catalog_part& one) {
@@ -79,31 +92,43 @@ public:
       one.has_work = true;
     });
   }
-  /// Returns the engine of the part with this prefix, or without one that of rest(). Null: there is none.
+  /// Returns the engine of the part with exactly this prefix, or that of rest() if no prefix is given, and
+  /// marks the part as having work. Returns null if there is no such part, or it is not indexed.
   engine* engine_to_change(const std::optional<std::string>& prefix);
 
-  // These change only the parts that parts_changed_by() names for the key. Those without a comment are as in
-  // `engine`.
+  // These change only the parts that parts_changed_by() names for the key.
 
+  /// Calls engine::put() on the part that owns the key, and on an engine that is being filled with it. Only a
+  /// catalog_loader passes `loaded`.
   void put(std::string_view key, blob value, media_type type, revision_t mod_revision,
            bool has_vector = false, loaded_by_engine loaded = {});
+  /// Erases the key from the part that owns it, and from an engine that is being filled with it.
   void erase(std::string_view key);
+  /// Calls engine::put_embedding() on the same engines as put(). Succeeds without effect for an engine whose
+  /// collection has no vectors, or which still has a former model that these vectors do not fit.
   result<void> put_embedding(std::string_view key, revision_t mod_revision, std::vector<passage> passages,
                              std::span<const float> vectors, const blob& stored = {});
+  /// Calls engine::adopt_embedding() on the part that owns the key. Returns false if the caller has to use
+  /// put_embedding() instead. It does not even try while an engine is being filled with the key, or if the
+  /// key's collection has no vectors.
   bool adopt_embedding(std::string_view key, revision_t mod_revision, const blob& stored);
-  /// The value has no vectors. Drops those that a client had given it for the cluster's model.
+  /// Drops the vectors that a client had supplied for the key; call it when the value has none any more. Does
+  /// nothing unless rest() owns the key and the cluster's vectors come from clients.
   void drop_client_vectors(std::string_view key);
 
   // These change only the part that they name, or none.
 
-  /// Does a bounded step of the background work of a part.
+  /// Does a bounded step of the background work of a part: it erases foreign documents and calls
+  /// engine::merge_some(). An engine that is being filled for the same prefix gets a step too.
   void merge_part(const std::string& name);
   /// Lets another thread change these parts, while this one changes others. Until take_back(), nobody else
   /// may read them: has_lent() says when a function that reads engines must not be called.
   void lend(const part_set& parts);
+  /// Ends a loan. Call it once for each lend(), with the same parts.
   void take_back(const part_set& parts);
-  /// The values from `asked` up to `next` (none: to the end) were put. Without effect if they are no longer
-  /// what next_scan() asks for.
+  /// Advances the scan of the rebuild, after the caller has put the values from `asked` up to, but excluding,
+  /// the key `next`. No `next` means that the scan is complete. Does nothing if `asked` is no longer what
+  /// next_scan() returns.
   void scanned(const scan_position& asked, std::optional<std::string> next);
 
   // Settings, and the progress of rebuilds.
@@ -111,36 +136,47 @@ public:
   const engine_settings& settings() const { return settings_; }
   const collection_table& table() const { return table_; }
   const embedding_model& cluster_model() const { return model_; }
-  /// Returns the settings of a graph for this model, or nothing if no vectors are kept.
+  /// Returns the settings of a vector index for this model. Returns nothing if the node keeps no vectors, or
+  /// the model has no provider.
   std::optional<vector_settings> graph_for(const embedding_model& model) const;
   /// Counts the calls of use_model().
   std::uint64_t model_changes() const { return model_changes_; }
   bool has_text() const { return settings_.text.has_value(); }
+  /// Returns whether vectors are indexed, for the cluster's model or for that of a collection.
   bool has_vectors() const { return settings_.vectors || (graph_ && table_.has_models()); }
+  /// Returns whether this node is set up to index vectors, even if there is no model at present.
   bool may_keep_vectors() const { return settings_.vectors || graph_; }
-  /// Whether the engines are those of the table. Until then call next_scan(), merge_part() and settle().
+  /// Returns whether the parts match the table of collections. Until they do, keep calling next_scan(),
+  /// merge_part() and settle().
   bool settled() const { return settled_; }
-  /// False while parts are lent.
+  /// Returns whether settle() would make progress: a rebuild is complete, or the documents of a foreign
+  /// prefix have all been erased. Returns false while any part is lent.
   bool can_settle() const;
-  /// None: no values are needed now.
+  /// Returns which values the caller has to read from the key space, put(), and then report with scanned().
+  /// Returns nothing if no rebuild is running, or its scan is complete.
   std::optional<scan_position> next_scan() const;
   const std::optional<rebuild>& running_rebuild() const { return rebuild_; }
-  /// Whether a part has the keys of the collection, indexed as it says.
+  /// Returns whether one part owns all keys of the collection, and has indexed them as its settings demand.
   bool is_built(const collection& wanted) const;
-  /// Whether a collection has exactly this prefix.
+  /// Returns whether the table has a collection with exactly this prefix.
   bool is_wanted(const std::string& prefix) const;
 
   // The parts, and the keys that they have.
 
+  /// Returns the part for the keys outside of collections. It always has an engine.
   const catalog_part& rest() const { return rest_; }
-  /// The parts of collections, by prefix.
+  /// Returns the parts of collections by prefix, without one that is being filled.
   const part_map& parts() const { return parts_; }
+  /// Returns whether this is the key whose value holds the synonyms for the keys outside of collections.
   bool is_synonyms(std::string_view key) const {
     return !settings_.scope.synonyms_key.empty() && key == settings_.scope.synonyms_key;
   }
+  /// Returns the part that indexes the key. That is part_around(), except that rest() always owns the key of
+  /// the synonyms.
   const catalog_part& owner_of(std::string_view key) const;
-  /// The part with the longest prefix of the key, or rest().
+  /// Returns the part with the longest prefix of the key, or rest() if there is none.
   const catalog_part& part_around(std::string_view key) const;
+  /// Returns whether the prefix of some part begins with this prefix and is longer.
   bool has_parts_within(const std::string& prefix) const;
   /// Returns the parts that may have some of these keys: rest() first, and then ascending by prefix. It reads
   /// no engine.
@@ -148,16 +184,18 @@ public:
   /// Returns the parts that a change of a key of the collection with this prefix may change. The empty prefix
   /// stands for the keys outside of collections, and for that of the synonyms.
   part_set parts_changed_by(const std::string& prefix) const;
-  /// Whether some of these parts are lent.
+  /// Returns whether any of these parts is lent.
   bool has_lent(const part_set& among) const;
   /// Returns the names of those of these parts that merge_part() is to be called for. Leaves out lent ones.
   std::vector<std::string> parts_with_work(const part_set& among) const;
   /// Returns the revision at which the key is indexed. Returns nothing if it is not, or if an engine that is
   /// being filled does not have that revision yet.
   std::optional<revision_t> revision_of(std::string_view key) const;
-  /// As parts_with(), and also the part that is being filled with some of these keys.
+  /// Returns what parts_with() does, followed by the part that is being filled with some of these keys.
+  /// rest() may then be listed twice.
   std::vector<const catalog_part*> parts_that_know(const key_ranges& keys) const;
-  /// Returns the first keys of a range that parts_that_know() have, ascending.
+  /// Returns the first `most` keys of the range that parts_that_know() have, in ascending order, including
+  /// those in catalog_part::left_out. Precondition: none of these parts is lent.
   std::vector<std::string> first_keys(const key_ranges::range& keys, std::size_t most) const;
 
   /// Calls use(const engine&) for all engines, also for one that is being filled.
@@ -165,8 +203,10 @@ public:
   void each_engine(Use use) const {
     each_part(*this, [&](const catalog_part& one) { use(*one.index); });
   }
-  /// The sums over all engines, and the memory of the analyzers that they share.
+  /// Returns the sums over all engines, plus the memory of their shared analyzers. Of a new engine that is
+  /// being filled, only the memory counts. Precondition: no part is lent.
   engine::sizes size() const;
+  /// Returns a hash of the prefixes and the engine::digest() of all parts, without one that is being filled.
   std::string digest() const;
 
 private:
@@ -192,26 +232,42 @@ private:
       if (one.index) use(one);
     });
   }
+  /// Marks the parts as lent or not, and gives their engines the analyzers of the thread that now has them.
   void set_lent(const part_set& parts, bool is_lent);
+  /// Returns the engine of owner_of(key), and marks that part as having work.
   std::optional<engine>& owner_to_change(std::string_view key);
+  /// Adds the key to `left_out` of part_around(key), or removes it from there.
   void note_left_out(std::string_view key, bool is_left_out);
-  /// Null: there is none, or the key is not for it.
+  /// Returns the part that the running rebuild fills with this key. Returns null if there is no rebuild, or
+  /// it does not cover the key.
   const catalog_part* filled_with(std::string_view key) const;
+  /// Returns the engine of filled_with(key) or null, and marks that part as having work.
   engine* filled_to_change(std::string_view key);
+  /// Returns a part with an empty engine for the collection, or without an engine if it is not indexed.
   catalog_part make_part(const collection_table::row& of);
+  /// Returns the collections of the table that overlap this prefix: those within it, and one around it.
   std::vector<collection_table::row> collections_at(const std::string& prefix) const;
+  /// Abandons the running rebuild if it no longer fits the table. Otherwise passes new search settings on to
+  /// the engine that is being filled.
   void check_rebuild();
+  /// Returns whether the scan has ended, and a new engine has linked nearly all its vectors into the graph.
   bool is_rebuild_complete() const;
+  /// Lets the part take over all keys of its prefix. Drops the parts at or within that prefix, and marks the
+  /// prefix as foreign in the surrounding part if that has such documents.
   void install(catalog_part made);
+  /// Installs the part that was filled or, if rest() was filled, drops the parts of the removed collections.
   void finish_rebuild();
+  /// Begins the next rebuild, or sets `settled_` if none is needed. Begins none while one is running or a
+  /// part has foreign prefixes. Removed collections come last, because the rebuild of a new collection also
+  /// drops the parts within its prefix.
   void plan();
 
   engine_settings settings_;
   embedding_model model_; ///< of the cluster
   std::uint64_t model_changes_ = 0;
-  std::optional<vector_settings> graph_;
-  shared_analyzers analyzers_;
-  shared_analyzers lent_analyzers_; ///< of the thread that borrows parts
+  std::optional<vector_settings> graph_; ///< as passed to use_model()
+  shared_analyzers analyzers_;           ///< of the thread that owns the catalog
+  shared_analyzers lent_analyzers_;      ///< of the thread that borrows parts
   collection_table table_;
   catalog_part rest_;
   part_map parts_;

@@ -10,32 +10,42 @@
 
 namespace troupe::search {
 
-/// Is called before each part of a catalog is written. Until the next call no other part is read, so those
-/// may be changed by any thread. During the call every part may be.
+/// A callback of the caller, which a save calls before it writes each part, and with an empty set after the
+/// last one. Until the next call the save reads only the part `next`, so any thread may change the others.
+/// During the call every part may be changed.
 using part_entry = std::function<void(const part_set& next)>;
 
-/// Returns about what a restart would have to index again: bytes of text, or vectors.
+/// Estimates what a restart would have to index again because it is not saved: bytes of text, or a number of
+/// vectors.
 std::uint64_t unsaved(const catalog& from, index_kind of);
-/// From one of these calls to the other, no space is reclaimed.
+/// Tells all engines that a save of this kind of index begins. They reclaim no space until end_save().
 void begin_save(catalog& index, index_kind of);
+/// Ends the save. If it has succeeded (`saved`), the changes before begin_save() no longer count in
+/// unsaved().
 void end_save(catalog& index, bool saved);
 
-/// Writes the text indexes into one file, atomically. Inside `pacing` and `enter` anything may be called but
-/// use() with another table; values that are written meanwhile may be left out. After that use(), they have
-/// to throw. Precondition: there are text indexes, settled(), and begin_save() if anything is written
-/// meanwhile.
+/// Writes the text indexes of all parts into one file, atomically. The callbacks `pacing` and `enter` may
+/// change the catalog; values that are put meanwhile may be missing from the file. If a callback calls
+/// catalog::use() with another table, it must then throw to abandon the save. Preconditions: the catalog has
+/// text indexes and is settled(), and begin_save() was called if it changes during the save.
 result<void> save_text(const catalog& from, file_system& disk, const std::string& path,
                        const saved_text_origin& origin, const pace& pacing = {},
                        const part_entry& enter = {});
 
-/// Returns the path of the second file, which has the vectors of collections.
+/// Returns the path of the file with the vectors of collections, given that of the file for all other keys.
 std::string collection_vectors_path(const std::string& path);
-/// Inside `enter` values may be put and erased. After any other change it has to throw.
+/// Writes the vector graph of the keys outside of collections to `path`, and those of collections to
+/// collection_vectors_path(). The callback `enter` may put and erase values. After any other change of the
+/// catalog it must throw to abandon the save. errc::not_found: the catalog has no vector index.
 result<void> save_vectors(const catalog& from, file_system& disk, const std::string& path,
                           const part_entry& enter = {});
-// These are as in `engine`, for all keys.
+/// Reads the files of save_vectors() into the engines, as engine::load_vectors() does: searches see the
+/// vectors only once they are adopted. Skips the vectors of collections that no longer exist. One of the two
+/// files may be missing. After an error, some engines may have loaded their vectors.
 result<void> load_vectors(catalog& into, file_system& disk, const std::string& path);
+/// Drops the loaded vectors that no value has adopted, in all engines.
 void drop_unadopted(catalog& index);
+/// Returns the newest mod revision among the vectors that load_vectors() has read, or 0 if it has read none.
 revision_t loaded_revision(const catalog& from);
 
 } // namespace troupe::search

@@ -5,7 +5,9 @@
 
 namespace troupe::search {
 
-/// Describes the collections of which the caller may read a key, or with `sees_all` all of them.
+/// Describes the collection that `asked` names, or all of them, sorted by name. Leaves out those in which the
+/// caller may read no key, unless `sees_all` is set. In either case counts, fields and the keys in rules
+/// cover only what is `readable`.
 collection_listing list_collections(const catalog& from, const collections_request& asked,
                                     const key_ranges& readable, bool sees_all, pace pacing = {});
 

@@ -53,7 +53,6 @@ result<catalog_loader> catalog_loader::load(catalog empty, file_system& disk, co
   return loader;
 }
 
-/// The new table may replace an engine, whose loaded values then mean nothing.
 void catalog_loader::use(const collection_table& collections) {
   const auto owner_in = [this](const std::optional<std::string>& prefix) {
     const auto* found = index_.engine_to_change(prefix);

@@ -1,14 +1,21 @@
 #pragma once
 
-// Lists the values that a change by filter concerns. It refuses wherever the index or the filter is in doubt.
+// Lists the values that a deletion or a patch by filter will change. Wherever the index may be incomplete or
+// the filter may be a mistake, it refuses.
 
 #include "search/engine/catalog.hpp"
 
 namespace troupe::search {
 
-/// Whether the engines of these keys are those of the table.
+/// Returns whether the parts with these keys match the table of collections, so that none awaits a rebuild.
 bool is_settled_for(const catalog& from, const key_ranges& keys);
-/// Answers a search with search_request::matches_from.
+/// Returns one page of the values that pass the filter, in key order from search_request::matches_from, which
+/// must be set. The cursor of the result is the key at which to go on, or empty at the end. A page ends where
+/// the keys of another engine begin, so even an empty one may have a cursor.
+///
+/// The outcome is not_yet during a rebuild of these keys. It is bad_request if the request names neither a
+/// collection nor a prefix, if this node does not index all these values completely, or if the filter is
+/// refused (change_check.hpp). A null `readable` allows all keys.
 search_result list_matches(const catalog& from, const search_request& request, const key_ranges* readable,
                            workspace& space);
 

@@ -92,7 +92,6 @@ std::vector<selected_part> select_parts(const catalog& from, const key_ranges& k
   return found;
 }
 
-/// Leaves out the prefix and the readable keys where they exclude nothing of the part: that is much faster.
 search_source source_of(const catalog& from, const catalog_part& in, const search_request& request,
                         const key_ranges* readable) {
   search_source out{&*in.index, request, std::nullopt};

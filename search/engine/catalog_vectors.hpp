@@ -1,24 +1,30 @@
 #pragma once
 
-// Which model and which vector a search by meaning uses, and what its passages refer to.
+// Decides which model and which vector a semantic or hybrid search uses, and fills in the texts of the
+// passages that it finds. `readable` has the keys that the caller may read; null allows all.
 
 #include "search/engine/catalog.hpp"
 #include "search/engine/model_choice.hpp"
 
 namespace troupe::search {
 
-/// Chooses the model of a search by meaning. The result is valid until the catalog changes. Precondition: not
-/// changes_model_for().
+/// Chooses the model of a search, as choose_model() does. It is the cluster's for a text search, and if no
+/// collection has its own. The result is valid until the catalog changes. Precondition: changes_model_for()
+/// is false.
 model_choice model_for(const catalog& from, const search_request& request, const key_ranges* readable);
-/// Whether the search stays within a readable collection without vectors, or names an unknown one.
+/// Returns whether the search has no vector to compare with, so that its query need not be embedded: it stays
+/// within a readable collection without vectors, or names an unknown collection.
 bool meets_no_vector(const catalog& from, const search_request& request, const key_ranges* readable);
-/// Whether it needs vectors of keys whose engine still has their former model or embedded fields.
+/// Returns whether the search has to wait for a rebuild, because it needs vectors or passages of keys whose
+/// engine still has their former model or embedded fields.
 bool changes_model_for(const catalog& from, const search_request& request, const key_ranges& readable);
-/// Returns the mean of the key's vectors. errc::not_found, with the same words for a key that is not readable
-/// as for one that is missing.
+/// Returns the query vector for search_request::like: the mean of the key's vectors, or the first of them if
+/// they cancel out under the cosine metric. errc::not_found: the key is not indexed, is not readable, or has
+/// no vector. The first two have the same message, so that it reveals nothing.
 result<std::vector<float>> vector_like(const catalog& from, const std::string& key,
                                        const key_ranges* readable);
-/// Completes the passages of a hit from the value that it holds.
+/// Fills in the fields and texts of a hit's passages from the value that the hit holds; see
+/// passages_with_text(). Passages of vectors that clients have supplied get no text.
 void add_passage_texts(const catalog& from, search_hit& hit, const pace& pacing = {});
 
 } // namespace troupe::search

@@ -107,7 +107,6 @@ void change_check::doubt(const std::string& text, const query_node& at) {
   warn(text);
 }
 
-/// An empty variable leaves `run!= AND shop=1` or `run!= shop=1`, where the next word is taken for the value.
 bool change_check::lacks_value(const query_node& n, bool excludes) {
   query_scanner in{n.written, 0};
   if (!in.skip_space()) return false;

@@ -1,7 +1,8 @@
 #pragma once
 
-// Judges the filter of a deletion or a patch. A search forgives a slip, because its user sees the result.
-// Here a slip is refused if it may change other values than were meant, and otherwise it gets a warning.
+// Checks the filter of a change, which here means a deletion or a patch by filter. A search tolerates a
+// likely mistake in its filter, because its user sees the result. Here a mistake is refused if it may change
+// other values than were meant, and otherwise it gets a warning.
 
 #include "search/engine/merged_counts.hpp"
 #include "search/engine/stages.hpp"
@@ -9,39 +10,51 @@
 
 namespace troupe::search {
 
-/// Reads the filter for one engine, on each page. Unlike in prepare(), its meaning depends neither on rules
-/// nor on the values that are left.
+/// Parses the filter for one engine; it is called again for each page. Unlike in prepare(), the meaning of
+/// the filter depends neither on rules nor on the values that are left, and it is not evaluated yet. Refuses
+/// a filter that is malformed, has no condition (except `*`), has words too long to be compared whole, looks
+/// for words in a field that is not searched, or looks for any words in a strict change.
 or_refusal<search_plan> plan_change(const search_context& c);
 
-/// Compares the filter with the values, before the first of them is changed. It refers to its arguments.
+/// Compares the filter with the values, before the first of them is changed. The arguments of the constructor
+/// must outlive it.
 class change_check {
 public:
   change_check(const search_request& request, workspace& space)
       : request_(request), space_(space), mistakes_(request), values_(space.pacing()) {}
 
-  /// Call for each engine that has values in the range, which are those of `keys`. A field is known if any
-  /// `readable` value of such an engine has it.
+  /// Adds the values of one engine. Call it for each engine that has values in the range of the change;
+  /// `keys` is that engine's share of the range. A field counts as known if any `readable` value of such an
+  /// engine has it, even outside the range. A null `readable` allows all keys.
   void add(const engine_indexes& index, const key_ranges* readable, const key_ranges& keys);
-  /// Returns a refusal, or a result that has only warnings.
+  /// Returns a refusal, or a result that has only warnings. Call it after the last add().
   search_result verdict();
 
 private:
+  /// Checks the node and its descendants for likely mistakes. `negated` says that its ancestors negate it. Of
+  /// a long list, only the first query_nodes_max entries are checked.
   void check_leaves(const query_node& n, bool negated);
+  /// Refuses or warns of a comparison with a string that no value has, if the string looks like a syntax
+  /// mistake, such as `colour=red|blue`. `excludes` says that the comparison is meant to exclude values.
   void check_string(const query_node& n, bool excludes);
+  /// Returns whether the value of a comparison seems to be missing, so that the parser took the next word for
+  /// it. An empty variable leaves such filters: `run!= AND shop=1` or `run!= shop=1`.
   bool lacks_value(const query_node& n, bool excludes);
+  /// Makes the verdict a refusal that points to this node, unless it already is a refusal.
   void refuse(std::string why, const query_node& at);
+  /// Adds a warning, unless it is a repetition, there are too many, or the filter is already refused.
   void warn(const std::string& text);
-  /// Notes an exclusion that excludes nothing, and yet may be meant. Only a strict change is refused for it.
+  /// Warns of an exclusion that excludes nothing, and yet may be meant. A strict change is refused for it.
   void doubt(const std::string& text, const query_node& at);
 
   const search_request& request_;
   workspace& space_;
-  merged_counts mistakes_;
-  field_values values_;
-  std::vector<known_fields> fields_; ///< These are those of the range, in each engine.
-  planned_filter filter_; ///< It is that of any engine, since they differ only in their words.
-  search_result out_;
-  search_result doubt_; ///< This refusal comes last, because the others have better advice.
+  merged_counts mistakes_;           ///< keeps the filter_mistakes() that all engines report
+  field_values values_;              ///< the values in the range, of all engines
+  std::vector<known_fields> fields_; ///< the fields in the range, for each engine
+  planned_filter filter_;            ///< as the last engine parsed it; engines differ only in their words
+  search_result out_;                ///< the first refusal, or the warnings so far
+  search_result doubt_; ///< the refusal of doubt(); used last, because the others have better advice
 };
 
 } // namespace troupe::search

@@ -1,6 +1,7 @@
 #pragma once
 
-// The texts of the fields that a collection searches or embeds. No fields stand for all texts.
+// Takes from a value the texts of the fields that its collection searches or embeds. An empty list `fields`
+// stands for all texts.
 
 #include "command/collection_table.hpp"
 #include "search/documents/document.hpp"
@@ -11,28 +12,34 @@
 
 namespace troupe::search {
 
-/// The argument `html` below, ascending. A whole text value is the field without a name.
+/// Returns the sorted names of the fields that hold HTML, for the argument `html` below. The empty name
+/// stands for a value that is a text as a whole.
 std::vector<std::string> html_fields(const collection_settings& settings);
-/// These return the arguments `fields` and `infix` of extract(), ascending.
+/// Returns the sorted names of the searched fields without their weights, for `fields` of extract().
 std::vector<std::string> searched_names(const collection_settings& settings);
+/// Returns the sorted names of the fields in which parts of words are found, for `infix` of extract().
+/// Returns none if the collection names its searched fields, because extract() then ignores `infix`.
 std::vector<std::string> infix_names(const collection_settings& settings);
 
-/// As extract(d), without the texts of other fields. Their facts stay, for filters, facets and sorting.
-/// The fields in `html` lose their markup, and those in `geo` get their points. `fields` may have codes
-/// (extract_with_codes); without any, those in `infix` may.
+/// Returns what extract(d) does, but only the texts of `fields`. The facts of all fields stay, for filters,
+/// facets and sorting. The fields in `html` lose their markup, and those in `geo` get their geographic
+/// points. The fields in `fields`, or if that is empty those in `infix`, may have codes; see
+/// extract_with_codes().
 extracted extract(const document& d, std::span<const std::string> fields,
                   std::span<const std::string> html = {}, std::span<const std::string> geo = {},
                   std::span<const std::string> infix = {});
-/// As embeddable_text(d), with the strings of these fields in the order of `fields`.
+/// Returns the text to embed, as embeddable_text(d) does, but of the strings of these fields, in the order of
+/// `fields`. The fields in `html` lose their markup.
 std::string embeddable_text(const document& d, std::span<const std::string> fields,
                             std::span<const std::string> html = {});
-/// That text is these, joined by the separator.
+/// Returns the strings, with their fields, that embeddable_text() joins with embedded_separator. Numbers and
+/// empty strings are left out.
 std::vector<text_part> embeddable_parts(const document& d, std::span<const std::string> fields,
                                         std::span<const std::string> html);
 inline constexpr std::string_view embedded_separator = ". ";
 
-/// Returns the text of a value that is embedded. Returns nothing if the value is outside the scope, its
-/// collection has no vectors, or it holds no text.
+/// Returns the text that is embedded for a value, by the settings of its collection. Returns nothing if the
+/// value is outside the scope, its collection has no vectors, or it holds no text.
 std::optional<std::string> text_to_embed(const index_scope& scope, const collection_table& collections,
                                          std::string_view key, std::string_view value, media_type type);
 

@@ -7,11 +7,14 @@
 
 namespace troupe::search {
 
-/// Returns the settings of a collection's engine, with the vectors of the cluster's model.
+/// Returns the settings of a collection's engine: those of the node, overridden by the collection's `own`.
+/// The vector settings stay those of the cluster's model, even if the collection has a model of its own.
 engine_settings engine_settings_for(const collection_settings& own, const engine_settings& node);
-/// Whether one engine fits both. Their other settings concern searches, and take effect at once.
+/// Returns whether both collections index their values in the same way, so that one engine fits both. The
+/// settings that it ignores take effect without a rebuild, as long as is_enough_for() holds.
 bool indexed_alike(const collection& a, const collection& b);
-/// Whether an engine has indexed all that the settings for searches need.
+/// Returns whether the engine has indexed what the collection's search settings need: the same infix fields
+/// and, on a node without text search, the right kind of text index for rules, boosts and tie-break.
 bool is_enough_for(const collection_settings& own, const engine& built, const engine_settings& node);
 
 } // namespace troupe::search

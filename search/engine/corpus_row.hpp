@@ -16,7 +16,7 @@ namespace troupe::search {
 class corpus_row {
 public:
   corpus_row() = default;
-  /// A row that is not present.
+  /// Makes a row that only reserves the key. It is not present() until set() is called.
   explicit corpus_row(std::string_view key) {
     if (key.size() <= sizeof key_.bytes) {
       std::ranges::copy(key, key_.bytes);
@@ -42,13 +42,15 @@ public:
     if (size_field() == on_heap) return {key_.heap.bytes, key_.heap.size};
     return {key_.bytes, size_field()};
   }
+  /// Returns the memory that is allocated for a long key, or 0.
   std::size_t heap_bytes() const { return size_field() == on_heap ? allocated_bytes(key_.heap.size) : 0; }
+  /// Returns whether the row has a value.
   bool present() const { return (packed_ & present_bit) != 0; }
   const blob& value() const { return value_; }
   media_type type() const { return static_cast<media_type>(packed_ & type_mask); }
   revision_t mod_revision() const { return revision_t{packed_ >> revision_shift}; }
 
-  /// Makes it present. Revisions stay below 2^53.
+  /// Stores the value and makes the row present(). Precondition: the revision is below 2^53.
   void set(blob value, media_type type, revision_t mod_revision) {
     value_ = std::move(value);
     packed_ = mod_revision.value << revision_shift | size_field() << size_shift | present_bit |
@@ -60,7 +62,7 @@ private:
   static constexpr std::uint64_t type_mask = 3;
   static constexpr std::uint64_t present_bit = 4;
   static constexpr unsigned size_shift = 3;
-  static constexpr std::uint64_t on_heap = 31; ///< instead of a size
+  static constexpr std::uint64_t on_heap = 31; ///< in place of the size: the key is in key_.heap
   static constexpr unsigned revision_shift = 8;
 
   struct heap_key {

@@ -6,31 +6,35 @@
 
 namespace troupe::search {
 
-/// All that a search reads of an engine. Only the engine changes it. Both indexes use the numbers of `docs`.
+/// Everything that a search reads of an engine. Only the engine changes it. The text index and the vector
+/// index both use the document numbers of `docs`.
 struct engine_indexes {
   /// The stored embedding of a document; its vectors are in the vector index.
   struct value_embedding {
     revision_t revision; ///< of the embedded value; 0: the document has no vectors
     std::vector<passage> passages;
     std::uint32_t checksum = 0; ///< of the stored bytes
-    blob stored = {};           ///< shared with the key space; empty in the reserve
+    blob stored = {};           ///< shared with the key space; empty while loaded vectors await adoption
   };
 
+  /// Returns the document with this number. If the corpus holds only a handle of the value, it loads the
+  /// value, except one of type `bytes`, which has no text and is returned empty.
   document document_of(doc_id d) const {
     const auto e = docs.at(d);
     if (!e.value.is_handle()) return {e.key, e.value.view(), e.type, e.mod_revision};
     const auto bytes = e.type == media_type::bytes ? blob{} : e.value.loaded(); // bytes have no text
     return {e.key, bytes.view(), e.type, e.mod_revision, bytes};
   }
-  /// What the text index takes from a value.
+  /// Returns the texts and facts that the text index takes from a value under `settings`.
   extracted content_of(const document& d) const;
 
   engine_settings settings;
-  std::shared_ptr<const collection> of; ///< null: the keys outside of collections
+  std::shared_ptr<const collection> of; ///< its collection; null for the keys outside of collections
   query_rules rules;
   corpus docs;
   std::optional<text_index> text;
-  /// Of what workspaces remember of `text` and of the synonyms; replacing it drops their caches.
+  /// Identifies what workspaces have cached of `text` and of the synonyms. Replacing it invalidates those
+  /// caches.
   std::shared_ptr<const void> cache_owner = std::make_shared<char>();
   std::optional<vector_index> vectors;
   std::optional<synonyms> synonym_rules;

@@ -7,35 +7,37 @@
 
 namespace troupe::search {
 
-/// Refers to the text and the analyzer.
+/// A predicate on facet values. The text and the analyzer must outlive it.
 class facet_query {
 public:
   facet_query(std::string_view text, analyzer& words, pace pacing);
 
-  /// Whether each typed word begins a word of the value, or is a form of one, whatever spaces and apostrophes
-  /// either has. A text without words has to be in the value as it is.
+  /// Returns whether each typed word begins a word of the value, or has the same stem as one. Differences in
+  /// spaces and apostrophes are ignored. A typed text without words must occur in the value literally.
   bool operator()(std::string_view value);
 
 private:
   struct typed_word {
-    std::vector<std::string> beginnings;
+    std::vector<std::string> beginnings;    ///< the word, and its other spellings
     std::vector<std::string> continuations; ///< see hangul_continuations()
-    std::string term;
+    std::string term;                       ///< its stem
 
+    /// Returns whether `word` starts with one of the beginnings or continuations.
     bool begins(std::string_view word) const;
   };
 
+  /// Returns whether the typed word begins a word of the current value, or has the same stem as one.
   bool has(const typed_word& typed) const;
 
   std::string_view text_;
   analyzer* words_;
   pace pacing_;
   std::vector<typed_word> typed_;
-  std::string typed_joined_;
+  std::string typed_joined_; ///< the typed words without spaces
   // Of the current value:
   std::vector<token> tokens_;
-  std::string joined_;              ///< its words, so that "redb" begins "Red Bull"
-  std::vector<std::size_t> starts_; ///< of the words in `joined_`
+  std::string joined_;              ///< its words without spaces, so that "redb" begins "Red Bull"
+  std::vector<std::size_t> starts_; ///< the offsets of the words in `joined_`
 };
 
 } // namespace troupe::search

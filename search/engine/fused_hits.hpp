@@ -1,8 +1,8 @@
 #pragma once
 
-// Finds the best hits by a fusion, with the threshold algorithm (Fagin, Lotem and Naor, 2001). The nearest
-// values are scored first. No other value is more similar than the last of them, so another one is compared
-// with the query only if its words or boosts could lift it into the page.
+// Finds the hits with the best fused scores (fusion.hpp), with the threshold algorithm (Fagin, Lotem and
+// Naor, 2001). The nearest values are scored first. No other value is more similar than the last of them, so
+// another one is compared with the query only if its words or boosts could lift it into the page.
 
 #include "search/engine/fusion.hpp"
 #include "search/engine/vector_hits.hpp"
@@ -11,21 +11,24 @@
 
 namespace troupe::search {
 
-/// Refers to the plan, which has a text index.
+/// The plan must outlive it, and must have a text index.
 struct fused_hits {
   fused_hits(const search_plan& p, meaning_scale scale, nearest_values nearest);
 
-  /// A hit_finder. Leaves out what is neither similar enough, nor found by its words, nor pinned.
+  /// Returns the first `depth` hits among these slots, by score or by the sort keys of the request. It serves
+  /// as a hit_finder. By score, it leaves out values that are neither similar enough, nor found by their
+  /// words, nor pinned.
   hit_list first(const slot_set& among, std::size_t depth) const;
 
   const search_plan& plan;
-  nearest_values near;
-  vector_probe query;
-  slot_set with_vector;
+  nearest_values near;  ///< from find_nearest()
+  vector_probe query;   ///< the query vector, prepared for comparisons
+  slot_set with_vector; ///< the documents that pass the filter and have a vector
   fusion scores;
-  slot_set by_words; ///< the hits that need no similarity, with the pinned ones
-  absl::flat_hash_map<doc_id, std::pair<std::uint32_t, std::uint32_t>>
-      ranks; ///< to explain: by words, by meaning
+  slot_set by_words; ///< the documents that are hits at any similarity: text matches and pinned ones
+  /// Only with search_request::explain: the ranks of documents by words and by meaning, from 1; 0 if
+  /// unranked.
+  absl::flat_hash_map<doc_id, std::pair<std::uint32_t, std::uint32_t>> ranks;
 };
 
 } // namespace troupe::search

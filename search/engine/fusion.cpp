@@ -113,7 +113,6 @@ fusion::fusion(const search_plan& p, meaning_scale scale, const slot_set& with_v
   if (without_vector.count() > 0) find_rivals(p, takes_any ? or_null(query.all_words) : &words);
 }
 
-/// Before the filter, which must not change a score.
 void fusion::find_rivals(const search_plan& p, const query_node* all_words) {
   std::map<slot_t, std::pair<double, double>> nearest;
   slot_set lacking(p.slots().end());

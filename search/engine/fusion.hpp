@@ -8,51 +8,65 @@
 
 namespace troupe::search {
 
-/// Turns similarities into shares, alike for all engines of a search.
+/// Maps the similarity of a value to the query onto its share for meaning in a hybrid score. All engines of a
+/// search use the same scale.
 class meaning_scale {
 public:
+  /// Determines which similarities mean "unrelated" and "the same". Unless the model's scale is known, it
+  /// estimates them from a sample of each plan's vectors. It does so only for a hybrid search. Precondition:
+  /// `plans` is not empty.
   explicit meaning_scale(std::span<const search_plan> plans);
 
-  /// Between 0 and 1, and strictly increasing.
+  /// Returns a share between 0 and 1, which strictly increases with the similarity.
   double share_of(double similarity) const;
 
 private:
+  /// Turns an L2 similarity, 1 / (1 + distance), into the negative distance. Returns others unchanged.
   double linear(double similarity) const { return is_l2_ ? 1 - 1 / similarity : similarity; }
 
   bool is_l2_ = false;
-  double unrelated_ = 0; ///< as linear() returns it
-  double same_ = 1;
+  double unrelated_ = 0; ///< the similarity of an unrelated value, as linear() returns it
+  double same_ = 1;      ///< that of a value with the same meaning as the query
 };
 
+/// How many of the query's words a value has. `exact`: one of its texts is the query itself.
 enum class word_match : std::uint8_t { none, some, all, exact };
 
-/// What a value is scored by. Its score grows with each member.
+/// The inputs of a value's score, which grows with each of them.
 struct evidence {
   word_match words = word_match::none;
   double text_score = 0;
-  std::optional<double> similarity = {}; ///< none: it has no vector
-  double factor = 1;                     ///< of its boosts
+  std::optional<double> similarity = {}; ///< none if the value has no vector
+  double factor = 1;                     ///< the combined factor of its boosts
 };
 
-/// Scores the hits of one plan, to which it refers.
+/// Scores the hits of one plan, which must outlive it.
 class fusion {
 public:
+  /// Evaluates the words of the query. `with_vector` has the documents that pass the filter and have a
+  /// vector.
   fusion(const search_plan& p, meaning_scale scale, const slot_set& with_vector);
 
+  /// Returns the boosted score: in a semantic search the similarity, and in a hybrid one the weighted sum of
+  /// the shares for words and for meaning, plus a lead for an exact match.
   double score_of(const evidence& e) const;
 
-  /// The documents that pass the filter, with at least such a word_match.
+  /// The documents that pass the filter and have at least the word_match of that name.
   slot_set some, all, exact;
 
 private:
+  /// Fills `rivals_` with the nearest values that do not match `all_words`, or with all of them if that is
+  /// null. It ignores the filter, which must not change a score.
   void find_rivals(const search_plan& p, const query_node* all_words);
+  /// Returns the share for meaning that a value without a vector gets: its share `by_words`, raised to that
+  /// of each rival which it clearly beats by words.
   double assumed_meaning(const evidence& e, double by_words) const;
 
   const search_request& request_;
   meaning_scale scale_;
-  double typical_ = 0; ///< text score of an average value with all words
-  /// The text scores and shares of meaning of the nearest values that lack a word; for those without a
-  /// vector.
+  double typical_ = 0; ///< the text score of an average value that has all words
+  /// The text score and the share for meaning of each of the nearest values that lack a word of the query.
+  /// Filled only if some text match has no vector.
   std::vector<std::pair<double, double>> rivals_;
 };
 

@@ -7,14 +7,15 @@
 namespace troupe::search {
 
 struct hit_group {
-  std::uint64_t count = 0;
-  hit_list followers;
+  std::uint64_t count = 0; ///< all matches in the group, including its first hit
+  hit_list followers;      ///< the hits after the first, fewer than search_request::group_size
 };
 
-/// The first `wanted` hits among `left`, with at most `quota` of each group.
+/// Returns the first `wanted` hits among the slots `left`, in order, with at most `quota` of each group.
 hit_list first_of_groups(const grouped_matches& matches, slot_set left, std::size_t quota,
                          std::size_t wanted);
-/// The groups of a page's hits, of which each may have members in all plans.
+/// Returns the group of each hit of the page, in the same order. A group may have members in any of the
+/// plans. Precondition: the request has a `group_size`.
 std::vector<hit_group> groups_of(std::span<const search_plan> plans, std::span<const grouped_matches> grouped,
                                  std::span<const ranked_hit> page);
 

@@ -7,14 +7,19 @@
 
 namespace troupe::search {
 
+/// Fills ranked_hit::order_values from the sort keys of the hit's plan. Call it after the score is set.
 void set_order_values(ranked_hit& r);
-/// Needs those values. `same_keys`: all engines break ties alike; otherwise tie-breaks cannot be compared.
+/// Returns whether `a` comes before `b`. Both need set_order_values(). `same_keys` says that all engines have
+/// the same tie-break; otherwise tie-breaks are ignored. Between text hits of different engines, having all
+/// words and needing fewer corrections count before the score.
 bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys = true);
-/// The first `depth` of some slots, sorted. `scored`, in the order of their slots, are those with a score.
+/// Returns the first `depth` of these slots, ordered by the plan's sort keys and then by key. `scored` has
+/// the scores, in the order of their slots; a document that it lacks scores 0.
 hit_list first_by_keys(const search_plan& p, slot_set among, std::size_t depth,
                        std::span<const scored_doc> scored);
-/// Takes the first `depth` hits from the sorted lists of these plans; with a `distinct` field, one of each
-/// group.
+/// Merges sorted lists of hits of these plans, and returns the first `depth`, which it moves out of the
+/// lists. Unless `distinct` is empty, it keeps only the first hit for each value of that field, and all hits
+/// without one.
 hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> lists, std::size_t depth,
                     const std::string& distinct);
 

@@ -10,7 +10,7 @@
 
 namespace troupe::search {
 
-/// The values of a facet that each engine is asked for. The sums are exact unless one has more.
+/// How many values of a facet each engine is asked for. The sums are exact unless an engine has more.
 inline constexpr std::uint32_t merged_facet_values = 10'000;
 
 class merged_counts {
@@ -18,8 +18,10 @@ public:
   /// The request must outlive this object.
   explicit merged_counts(const search_request& request) : request_(request), facets_(request.facets.size()) {}
 
+  /// Adds the total, the facets and the warnings of one engine's result. Its hits are ignored.
   void add(const search_result& found, pace pacing);
-  /// A result without hits. It has the warnings that all engines have given.
+  /// Returns a result without hits. Its facets are cut to the limits of the request, and it has only the
+  /// warnings that all engines have given.
   search_result sum() const;
 
 private:
@@ -28,13 +30,15 @@ private:
     std::optional<facet_range> range;
   };
 
+  /// Drops the warnings that are not also in `given`; the first call keeps all. Warnings that differ only in
+  /// their "did you mean" advice count as equal, and the longer one stays.
   void keep_common_warnings(const std::vector<std::string>& given);
 
   const search_request& request_;
   std::uint64_t total_ = 0;
-  bool is_cut_ = false;
-  std::vector<facet_sum> facets_; ///< in the order of the request
-  std::optional<std::vector<std::string>> warnings_;
+  bool is_cut_ = false;                              ///< some result had search_result::counts_cut
+  std::vector<facet_sum> facets_;                    ///< in the order of the request
+  std::optional<std::vector<std::string>> warnings_; ///< none before the first add()
 };
 
 } // namespace troupe::search

@@ -1,7 +1,8 @@
 #pragma once
 
-// Finds the comparisons that match nothing because they spell a value otherwise than the data does. A search
-// warns of them. A change refuses those that would widen it (change_check.hpp).
+// Finds the comparisons that match nothing because they spell a value differently from the data. A search
+// warns of them. A deletion or patch by filter may refuse them (change_check.hpp), above all if they make it
+// change more values than were meant.
 
 #include "search/text/field_values.hpp"
 
@@ -14,18 +15,20 @@ struct misspelt_comparison {
     quotes,      ///< The value goes on after a space, as in city=New York.
   };
   cause why;
-  bool widens = false; ///< It was meant to exclude values, and excludes none.
-  std::string text;    ///< This names the comparison, and the spelling that matches.
-  const query_node* node = nullptr;
+  bool widens = false;              ///< It was meant to exclude values, and excludes none.
+  std::string text;                 ///< A message that names the comparison, and the spelling that matches.
+  const query_node* node = nullptr; ///< Points into the filter.
 };
 
+/// How thoroughly the comparisons are examined.
 enum class scrutiny : std::uint8_t {
-  of_search_with_hits, ///< What all hits have to match is not examined.
+  of_search_with_hits, ///< As the next, but skips the conditions that all hits have met.
   of_empty_search,     ///< A few strings are compared with the first few thousand of their fields.
-  of_change,           ///< They are compared with all.
+  of_change,           ///< Strings are compared with all strings of their fields.
 };
 
-/// Returns at most one for each comparison, and a few for a list.
+/// Returns the comparisons of the filter that are misspelt with regard to `values`: at most one entry for
+/// each comparison, and a few for a list. Comparisons of fields that no value has are skipped.
 std::vector<misspelt_comparison> misspelt_comparisons(const query_node& filter, field_values& values,
                                                       scrutiny depth);
 

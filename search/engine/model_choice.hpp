@@ -7,23 +7,28 @@
 
 namespace troupe::search {
 
-/// Null stands for the keys outside of collections, here and below.
+/// Returns the collection's own model, or else the cluster's. Here and below, a null collection stands for
+/// the keys outside of collections.
 inline const embedding_model& model_of(const collection* in, const embedding_model& of_cluster) {
   return policy_in(in).model(of_cluster);
 }
 
 struct model_choice {
-  const embedding_model* model = nullptr;
-  std::optional<search_result> refusal = {};
-  std::string warning = {}; ///< of vectors that are left out
+  const embedding_model* model = nullptr;    ///< points to the model of a collection or of the cluster
+  std::optional<search_result> refusal = {}; ///< set if the search has to be refused
+  std::string warning = {}; ///< names a collection whose vectors are not searched; may be empty
 };
 
-/// The only model of these collections that fits the query. If none does, one for which the search fails in
-/// the usual way. `of_like`: the model of search_request::like. Precondition: `searched` is not empty.
+/// Chooses the one model among the searched collections that fits the query: for a text, one that the nodes
+/// run; for a vector, one of that dimension; for search_request::like, `of_like`, which is the model of that
+/// key and otherwise null. Sets a refusal if different models fit, or none fits `like`. If no model fits
+/// another query, it returns one anyway, so that the search fails with the usual message. Precondition:
+/// `searched` is not empty.
 model_choice choose_model(const search_request& request, std::span<const collection* const> searched,
                           const embedding_model& of_cluster, const embedding_model* of_like);
 
-/// Sets search_source::no_vectors in those with another model.
+/// Sets search_source::no_vectors in the sources whose model is not the chosen one. Precondition: some source
+/// has the chosen model.
 void hide_other_vectors(std::span<search_source> sources, const embedding_model& chosen,
                         const embedding_model& of_cluster);
 

@@ -10,10 +10,11 @@ namespace troupe::search {
 /// collections by the empty one. Threads may read and change a catalog at once if their sets do not overlap.
 class part_set {
 public:
-  /// Has no part.
+  /// Makes the empty set.
   part_set() = default;
   explicit part_set(std::string prefix) : prefixes_{std::move(prefix)} {}
-  /// Also stands for the arrangement of the parts, which every reader depends on.
+  /// Returns the set of all parts. It also stands for the arrangement of the parts, on which every reader
+  /// depends, so it overlaps every set that is not empty.
   static part_set all() {
     part_set whole;
     whole.is_all_ = true;
@@ -31,7 +32,7 @@ public:
   }
   bool empty() const { return !is_all_ && prefixes_.empty(); }
   bool is_all() const { return is_all_; }
-  /// Ascending. Precondition: not is_all().
+  /// Returns the prefixes in ascending order. Precondition: not is_all().
   const std::vector<std::string>& names() const { return prefixes_; }
   bool contains(const std::string& prefix) const {
     return is_all_ || std::ranges::binary_search(prefixes_, prefix);

@@ -16,7 +16,7 @@ struct model_passages {
   /// A text of at most so many bytes always fits, so it need not be looked at.
   std::size_t fitting_bytes = 0;
 };
-/// The models by their alias. That of the cluster has the empty one.
+/// The models by their alias. The cluster's model has the empty alias.
 using passages_by_model = std::map<std::string, model_passages, std::less<>>;
 
 /// Reviews the values of one write. The arguments of the constructor must outlive it.
@@ -32,16 +32,21 @@ public:
       : scope_(&scope), models_(&models), collections_(std::move(collections)),
         cluster_has_model_(cluster_has_model) {}
 
+  /// Returns a warning if the text of the value needs more than limits::passages_max passages, so that its
+  /// end is not embedded. Returns nothing if it fits, if the nodes do not embed it, or if its model is
+  /// unknown.
   std::optional<value_warning> warning_about(const put_operation& put);
 
 private:
+  /// The totals of the texts that have been split so far for one model.
   struct split_texts {
     std::size_t bytes = 0;
     std::size_t passages = 0;
     bool is_enough = false; ///< nothing more is split
   };
 
-  /// Returns how many bytes from the beginning of the text are embedded.
+  /// Returns how many bytes from the beginning of the text are embedded. Once enough has been split, that is
+  /// an estimate, which may exceed the size of the text.
   std::size_t embedded_bytes(const std::string& alias, std::string_view text);
 
   const index_scope* scope_;

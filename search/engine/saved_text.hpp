@@ -22,14 +22,15 @@ struct saved_text_origin {
   friend bool operator==(const saved_text_origin&, const saved_text_origin&) = default;
 };
 
-/// Reads what the file begins with.
+/// Reads the origin, with which the file begins. The caller has to check `in` for failure.
 saved_text_origin read_origin(block_reader& in);
-/// Reads only the beginning. errc::not_found, errc::corrupt; errc::foreign: another kind or version.
+/// Opens the file and reads only its origin. Fails with errc::not_found, errc::corrupt, or errc::foreign if
+/// the file is of another kind or version.
 result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::string& path);
 
-/// Whether a new file of about so many bytes leaves `others_bytes` free, and 256 MiB more. Removes the former
-/// file if that is the only way, or if the others lack that space already. errc::disk_full if there is no
-/// room.
+/// Checks that a new file of about `bytes` at `path` leaves `others_bytes` free for other files, and 256 MiB
+/// more. Removes the former file at `path` if only that makes enough room. If less than that margin is free
+/// even without a new file, it removes the former one in any case. errc::disk_full: there is no room.
 result<void> make_room_for_index_file(file_system& disk, const std::string& path, std::uint64_t bytes,
                                       std::uint64_t others_bytes);
 

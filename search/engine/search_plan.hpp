@@ -16,57 +16,68 @@ const T* or_null(const std::optional<T>& value) {
   return value ? &*value : nullptr;
 }
 
+/// The parsed query. "Plain" and "hybrid" mark the members that are set only for that syntax or mode.
 struct planned_query {
-  std::optional<query_node> tree;         ///< semantic: only for rules and highlights, and may be none
-  std::optional<query_node> all_words;    ///< plain, if `tree` finds values with only some of them
-  std::optional<query_node> whole;        ///< plain, hybrid: finds values of which a text is the query itself
-  std::vector<query_node> optional_words; ///< plain: the stop words that a match need not have
-  std::vector<search_correction> corrections;
-  bool needs_all_words = false; ///< hybrid: some of the words add to a score, but make no hit
+  /// What is matched and scored. In a semantic search it serves only rules and highlights, and may be none.
+  std::optional<query_node> tree;
+  /// Plain: matches the values that have all words. Set only if `tree` also finds values with some of them.
+  std::optional<query_node> all_words;
+  /// Plain and hybrid: matches the values in which a whole text equals the query.
+  std::optional<query_node> whole;
+  std::vector<query_node> optional_words;     ///< plain: the stop words that a match need not have
+  std::vector<search_correction> corrections; ///< plain: the mistyped words, and what replaces them
+  /// Plain and hybrid: a value with only some of the words gets a score for them, but they do not make it a
+  /// hit.
+  bool needs_all_words = false;
 };
 
-/// The documents that may be hits. A set that is none excludes nothing that the view shows.
+/// The documents that may be hits. A set that is none excludes no readable document.
 struct planned_filter {
   std::optional<doc_set> within;      ///< readable, with the prefix, and among search_request::keys
   std::optional<slot_set> unfiltered; ///< the same as slots
-  std::optional<slot_set> filtered;   ///< those that the filter, places and hiding rules leave
-  std::vector<doc_id> pinned;         ///< in their order; all are passing()
-  std::optional<field_places> places; ///< in the field of search_request::near
-  std::optional<query_node> tree;     ///< of search_request::filter
-  std::vector<std::string> words;     ///< of `tree`, without a field
-  std::optional<doc_id> liked;        ///< search_request::like; no hit, even if the sets above have it
+  std::optional<slot_set> filtered;   ///< those of them that the filter, `near`, `box` and hiding rules leave
+  std::vector<doc_id> pinned;         ///< in the order of the rules; all are in passing()
+  std::optional<field_places> places; ///< the geographic points in the field of search_request::near
+  std::optional<query_node> tree;     ///< search_request::filter, parsed
+  std::vector<std::string> words;     ///< the words in `tree` that have no field, for warnings
+  std::optional<doc_id> liked; ///< the document of search_request::like; never a hit, even if in a set above
 
+  /// Returns the slots that may be hits, or null if all readable ones may.
   const slot_set* passing() const { return or_null(filtered ? filtered : unfiltered); }
-  /// By default `fill` ignores the filter, or a facet's filter would find more than it has counted.
+  /// Returns the slots among which matches are counted for search_request::fill; null stands for all readable
+  /// ones. By default `fill` ignores the filter, or filtering by a facet value would find more than the facet
+  /// has counted.
   const slot_set* counted_for_fill(const search_request& request) const {
     return !request.fill || request.fill_before_filter ? or_null(unfiltered) : passing();
   }
 };
 
 struct planned_order {
-  std::vector<sort_key> asked; ///< empty: by score
-  std::vector<sort_key> keys;  ///< with the tie-break; empty: by score alone
-  std::optional<collation> alphabet;
+  std::vector<sort_key> asked;       ///< the sort keys of the request; empty: by score
+  std::vector<sort_key> keys;        ///< the same, followed by the tie-break; empty: by score alone
+  std::optional<collation> alphabet; ///< orders strings; none: the default order
 
+  /// Returns whether the order depends on scores, so that they have to be computed.
   bool has_scores() const {
     return asked.empty() || std::ranges::count(asked, sort_by_score, &sort_key::field) > 0;
   }
 };
 
 struct planned_boosts {
-  std::optional<score_boosts> factors; ///< none also if the order needs no scores
-  std::vector<query_node> asked;       ///< the conditions of the request
-  std::vector<boost_decay> asked_decays;
+  std::optional<score_boosts> factors;   ///< none if there are no boosts, or the order needs no scores
+  std::vector<query_node> asked;         ///< the request's own boosts, without the collection's; for warnings
+  std::vector<boost_decay> asked_decays; ///< likewise, for those that decay
 };
 
-/// What a request means in one engine.
+/// What a request means in one engine. prepare() makes it.
 struct search_plan : search_context {
   planned_query query;
   planned_filter filter;
   planned_order order;
   planned_boosts boosts;
 
-  /// Asks for the best matches of the query that pass the filter. Hybrid scores are boosted after fusion.
+  /// Returns a request for the best `hits_max` matches of the query that pass the filter. It includes the
+  /// boosts only in a text search; hybrid scores are boosted after fusion.
   text_request text_search(std::size_t hits_max) const {
     auto ask = matching_in_fields(*query.tree, filter.passing());
     ask.hits_max = hits_max;
@@ -76,7 +87,7 @@ struct search_plan : search_context {
     if (!wants_vectors()) ask.boosts = or_null(boosts.factors);
     return ask;
   }
-  /// The documents that pass the filter and match in the searched fields.
+  /// Returns the documents that pass the filter and match `wanted` in the searched fields.
   slot_set slots_matching(const query_node& wanted) const {
     return index.text->slots_matching(matching_in_fields(wanted, filter.passing()));
   }
@@ -84,38 +95,40 @@ struct search_plan : search_context {
 
 /// A hit before its answer is built. Scores and ranks are as in search_explanation.
 struct ranked_hit {
-  const search_plan* plan = nullptr; ///< that has found it
+  const search_plan* plan = nullptr; ///< the plan of the engine that has found this hit
   doc_id doc = 0;
-  bool has_vector = false; ///< that was compared with the query
-  bool is_partial = false; ///< it lacks some words, and follows other engines' hits that have all
+  bool has_vector = false; ///< its vector was compared with the query
+  bool is_partial = false; ///< it lacks some words, and so follows other engines' hits that have all
   double score = 0;
   double text_score = 0;
   double vector_score = 0;
   std::uint32_t text_rank = 0;
   std::uint32_t vector_rank = 0;
   std::uint32_t passage = 0;
-  std::uint32_t pin = 0;                     ///< its place among the pinned hits, from 1; 0: it is none
+  std::uint32_t pin = 0;                     ///< its rank among the pinned hits, from 1; 0: not pinned
   std::vector<sort_value> order_values = {}; ///< for each of planned_order::keys
 };
 using hit_list = std::vector<ranked_hit>;
 
-/// Returns the first hits of a set, at most so many.
+/// Returns the first hits among a set of slots, in their order, at most as many as the second argument says.
 using hit_finder = std::function<hit_list(const slot_set&, std::size_t)>;
 
-/// All matches of a plan, by the field of `distinct`.
+/// All matches of a plan, grouped by the field of search_request::distinct.
 struct grouped_matches {
   const search_plan* plan;
   slot_set found;
   slot_groups groups;
-  hit_finder first;
+  hit_finder first; ///< ranks any subset of `found`
 };
 
+/// What rank() returns for one engine, or the merged results of several.
 struct ranked_result {
-  hit_list hits;                        ///< in their order, up to the end of the page
+  hit_list hits;                        ///< in order, from the very first to the end of the page
   search_result summary;                ///< total, facets, corrections and warnings
-  std::vector<grouped_matches> grouped; ///< with search_request::group_size: of each plan
+  std::vector<grouped_matches> grouped; ///< one for each plan; empty without search_request::group_size
 };
 
+/// Returns how many hits have to be ranked: those of the page and all before it.
 inline std::size_t page_end(const search_request& request) {
   return std::size_t{request.offset} + request.limit;
 }

@@ -1,7 +1,23 @@
 #pragma once
 
-// The three stages of a search. Each returns a value, and changes nothing but the workspace. Their values
-// refer to each other, so a plan must stay in its place once it is ranked.
+// A search runs in three stages: prepare(), rank() and present(). Take a text search in English for the plain
+// query "red sandlas", with the filter `price<50`, a facet on `brand`, offset 10 and limit 10.
+//
+// 1. prepare() works out what the request means in one engine. It evaluates `price<50` to a set of slots. No
+//    value has "sandlas", so it corrects that to "sandals" and builds a query tree for "red" AND "sandal"
+//    (the stem). If too few values have both words, the tree also accepts those with one of them. The tree,
+//    the set, the sort order and the boosts make up the search_plan.
+// 2. rank() runs the plan against the indexes. It scores the matches in the set with BM25 and keeps the best
+//    20 (offset + limit), as document numbers with scores. It also counts all matches, in total and by brand.
+//    In a hybrid search it would fuse the scores with vector similarities (fusion.hpp).
+// 3. present() skips the first 10 hits. For the others it looks up key and value, and highlights "red" and
+//    "sandals". The answer has these hits, the counts, the correction and any warnings.
+//
+// engine::search() calls the stages in turn. For several engines, merged_search() prepares and ranks each,
+// merges their hits, and calls present() once.
+//
+// Each stage returns a value, and changes nothing but the workspace. Ranked hits point to their plan, so a
+// plan must not be moved or destroyed until they have been presented.
 
 #include "search/engine/fusion.hpp"
 
@@ -11,11 +27,14 @@ namespace troupe::search {
 template <class T>
 using or_refusal = boost::system::result<T, search_result>;
 
-/// Parses the request and evaluates its filter. Finds every fault but those of the query vector's numbers.
+/// Parses the request and evaluates its filter. Refuses every faulty request, except one whose query vector
+/// has the wrong size or invalid numbers, which rank() refuses.
 or_refusal<search_plan> prepare(search_context context);
-/// Finds, scores, orders and counts the hits of one engine. Reads no stored value.
+/// Finds, scores, orders and counts the hits of one engine, up to the end of the page. Reads no stored value.
+/// `scale` is made from all plans of the search. Refuses only a query vector that the vector index rejects.
 or_refusal<ranked_result> rank(const search_plan& p, const meaning_scale& scale);
-/// Builds the answer from the hits after `offset`, which may come from any of these plans.
+/// Builds the answer from the ranked hits, without the first `offset`: adds keys, values, highlights,
+/// explanations, groups and warnings. The hits may come from any of these plans.
 search_result present(std::span<const search_plan> plans, ranked_result ranked, std::size_t offset);
 
 } // namespace troupe::search

@@ -97,7 +97,6 @@ void typed_query::add_alternative(std::span<const typed_token> run, const query_
       w.joined.push_back(node);
 }
 
-/// "libre office" also finds "libreoffice": (libre OR libreoffice) AND (office OR libreoffice).
 void typed_query::join_neighbours() {
   for (std::size_t first = 0; first < tokens_.size(); ++first)
     for (auto end = first + 2; end <= std::min(tokens_.size(), first + compound_parts_max); ++end)
@@ -122,7 +121,6 @@ void typed_query::join(std::span<const typed_token> run, bool unfinished) {
   add_joined(run, spelling, unfinished);
 }
 
-/// "7041 2358" and "704.123.58" also find 70412358.
 void typed_query::join_digits() {
   for (std::size_t first = 0; first < tokens_.size(); ++first)
     for (auto last = first; last < tokens_.size() && ascii::is_digit(tokens_[last].spelling.front());
@@ -157,8 +155,6 @@ void typed_query::add_joined(std::span<const typed_token> run, const std::string
   add_alternative(run, joined);
 }
 
-/// Adds the ways to go on from `so_far` with words that documents have. `is_open`: the last may be
-/// unfinished.
 void typed_query::find_splits(std::string_view spelling, bool is_open, split& so_far,
                               std::vector<split>& out) const {
   const auto rest = spelling.substr(so_far.bytes);
@@ -193,7 +189,6 @@ void typed_query::find_splits(std::string_view spelling, bool is_open, split& so
   }
 }
 
-/// "spiderman" also finds "Spider-Man", as if that were its synonym. So does "spiderm" while it is typed.
 void typed_query::split_compound(word& w) {
   const std::string_view spelling = w.spelling;
   const bool has_word = has_term_of(w.node);
@@ -235,7 +230,6 @@ void typed_query::split_compound(word& w) {
   }
 }
 
-/// What is typed without a space, as "234-x" is, has to be in one piece in the document too.
 void typed_query::find_inside_words() {
   const std::string_view text = request_.query;
   for (std::size_t first = 0, end = 1; first < tokens_.size(); first = end++) {
@@ -249,7 +243,6 @@ void typed_query::find_inside_words() {
   }
 }
 
-/// An English stem has i for a final y, so neither "berry" nor the stem of "berries" is inside both.
 std::vector<std::string> typed_query::other_forms_inside(std::string_view part,
                                                          const typed_token& one) const {
   auto forms = analyzer_.other_beginnings(part, name_of(one));

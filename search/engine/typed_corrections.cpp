@@ -33,7 +33,6 @@ double weight_of_correction(std::string_view typed, std::string_view meant) {
 
 } // namespace
 
-/// "running" finds "run", and a synonym its word. So do "runni", and the beginning of that synonym.
 void typed_query::complete_unknown(word& w) {
   if (w.spelling.size() < unknown_beginning_bytes_min) return;
   auto terms = context_.rules != nullptr
@@ -68,8 +67,6 @@ std::vector<std::string> typed_query::known_swaps(const word& w) const {
   return known;
 }
 
-/// Whether a document has `meant` next to a word that was typed next to this one, as "Harry Potter" has for
-/// "carry potter". That both are somewhere in a document would be no evidence.
 bool typed_query::is_confirmed(const word& w, std::string_view meant) const {
   const auto own = std::ranges::find(tokens_, w.node.begin, &typed_token::begin) - tokens_.begin();
   const auto term = analyzer_.stem(meant);
@@ -95,7 +92,6 @@ bool typed_query::is_confirmed(const word& w, std::string_view meant) const {
   return false;
 }
 
-/// Replaces a word that no document has by those that were probably meant.
 void typed_query::correct(word& w) {
   if (w.is_stop_word || mistyped_.size() == corrections_max) return;
   if (++lookups_ > typo_lookups_max) return;

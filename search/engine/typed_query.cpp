@@ -81,7 +81,6 @@ typed_query::typed_query(const search_request& request, const text_index& index,
     if (request.typos && context.corrects && std::ranges::count(known_, w.node.begin) == 0) correct(w);
 }
 
-/// Words that no document has find nothing, and so go first.
 void typed_query::keep_rarest(plain_query& typed) const {
   if (typed.words.size() <= plain_words_max) return;
   std::vector<std::pair<std::uint64_t, std::size_t>> by_documents;
@@ -154,7 +153,6 @@ std::string_view typed_query::name_of(const typed_token& one) const {
   return std::string_view{request_.query}.substr(one.begin, one.end - one.begin);
 }
 
-/// Replaces names that no document has by their parts, as "report_2024.pdf".
 void typed_query::split_names() {
   std::vector<word> out;
   for (auto& w : words_) {
@@ -214,7 +212,6 @@ bool typed_query::is_stop_word(const typed_token& one) const {
   return analyzer_.is_stop_word(name_of(one));
 }
 
-/// A beginning that says little would flood the hits of the words before it, until the next keystroke.
 bool typed_query::makes_partial_match(const word& w) const {
   if (w.is_stop_word) return false;
   const bool says_little = w.unfinished && (w.spelling.size() < telling_beginning_bytes_min ||
@@ -244,8 +241,6 @@ std::vector<query_node> typed_query::telling_words() const {
   return out;
 }
 
-/// Adds the texts that begin as `text` does and go on with the token `next`, as it was typed or as it is
-/// read.
 void typed_query::add_texts(std::size_t next, query_node text, text_list& out) const {
   if (out.texts.size() == whole_texts_max || out.steps == whole_text_steps_max) return;
   ++out.steps;

@@ -1,6 +1,6 @@
 #pragma once
 
-// The hits by meaning of one engine. All of them are readable and pass the filter.
+// Finds the values of one engine whose vectors are nearest to the query vector. All of them are readable.
 
 #include "search/engine/search_plan.hpp"
 
@@ -8,41 +8,52 @@
 
 namespace troupe::search {
 
-/// search_request::relevant goes by the similarities of so many values.
+/// For search_request::relevant, a hit must be at least halfway in similarity between the last and the first
+/// of this many nearest values.
 inline constexpr std::size_t relevant_depth = 1'000;
 
+/// Returns whether the request asks for a minimum similarity (a "floor"), explicit or automatic.
 inline bool has_floor(const search_request& request) {
   return request.min_similarity || request.auto_similarity;
 }
-/// Whether values that are far in meaning are left out by the range of the similarities.
+/// Returns whether the floor is derived from the range of the similarities; see relevant_depth. Sorting
+/// implies that, and has_floor() overrides it.
 inline bool wants_relevant(const search_request& request) {
   return (request.relevant || request.relevant_after_filter || !request.sort.empty()) && !has_floor(request);
 }
 
 struct nearest_values {
-  doc_set candidates;             ///< all that have a vector
+  doc_set candidates;             ///< the documents that pass the filter and have a vector
   std::vector<vector_hit> hits;   ///< the nearest of them, best first, also if they are below the floor
   double ceiling = 0;             ///< the other candidates are no more similar
   double floor = -HUGE_VAL;       ///< the least similarity that makes a hit
-  std::optional<doc_set> similar; ///< the candidates that reach a floor
-  bool is_cut = false;            ///< `similar` may lack some
+  std::optional<doc_set> similar; ///< the candidates that reach the floor; none without a floor
+  bool is_cut = false;            ///< `similar` may be incomplete, because counting was cut short
 
-  /// What totals and facets count.
+  /// Returns the documents that totals and facets count.
   const doc_set& counted() const { return similar ? *similar : candidates; }
 };
 
-/// The documents that may be found, but for the filter; null: all.
+/// Returns the documents that permissions, prefix and search_request::keys allow, regardless of the filter.
+/// Returns null if all are allowed.
 const doc_set* allowed_documents(const search_plan& p);
-/// So many hits by meaning make it unlikely that many others have to be compared for the best `depth`.
+/// Returns how many nearest values to fetch from the graph when the best `depth` fused hits are wanted. That
+/// many make it unlikely that a lot of others have to be compared with the query.
 std::size_t walk_depth(const search_plan& p, std::size_t depth);
 
-// The errors of these are those of vector_index::search.
+// The functions below fail as vector_index::search() does.
+/// Returns the `depth` values that are nearest to the query, best first, without the key of `like`. It
+/// applies neither filter nor permissions: the caller does that with `among`, where null allows all. For a
+/// caller who may not read all keys the search is exact, because what a graph search misses depends on all
+/// vectors. `estimates` allows approximate scores; see search_effort.
 result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t depth, const doc_set* among,
                                               bool estimates = false);
-/// The values whose similarities decide what is relevant. They need not pass the filter.
+/// Returns the relevant_depth nearest values, whose similarities decide what is relevant. They need not pass
+/// the filter, except with search_request::relevant_after_filter.
 result<std::vector<vector_hit>> relevant_range(const search_plan& p);
-/// With a floor the number of hits is not `depth`, because what is counted must not depend on the page.
-/// Only without one does `estimates` apply.
+/// Finds the nearest values that pass the filter, and with a floor also the set of those that reach it. With
+/// a floor, given or derived, it ignores `depth` and `estimates`, because what is counted must not depend on
+/// the page.
 result<nearest_values> find_nearest(const search_plan& p, std::size_t depth, bool estimates);
 
 } // namespace troupe::search

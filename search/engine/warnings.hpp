@@ -1,26 +1,35 @@
 #pragma once
 
-// What is valid, but was probably meant otherwise. No warning depends on values that the caller may not read.
+// Warnings about requests and settings that are valid, but were probably meant otherwise. No warning depends
+// on values that the caller may not read. `found_nothing` says that the whole search has no hit.
 
 #include "search/engine/search_plan.hpp"
 
 namespace troupe::search {
 
-/// They count if all engines of a search have them. Precondition: there is a text index.
+/// Returns warnings about unknown fields, boosts without effect and likely syntax mistakes in the request. A
+/// search in several engines reports only those that all of them give. Precondition: there is a text index.
 std::vector<std::string> request_warnings(const search_plan& p);
-/// Returns those of them that show the filter to be wrong whichever values there are: it names an unknown
-/// field, has the syntax of another language, or takes years for Unix times.
+/// Returns those of request_warnings() that show the filter to be wrong whichever values it compares: it
+/// names an unknown field, has the syntax of another language, or takes years for Unix times. Precondition:
+/// the plan has a filter.
 std::vector<std::string> filter_mistakes(const search_plan& p);
-/// Says what was probably meant by a string that no value has. It is empty without a sign of another
-/// language.
+/// Returns advice for a compared string that looks like the syntax of another query language, such as
+/// `red|blue` or `Spi*`, or that has an unclosed quotation mark. Returns an empty text for other strings.
 std::string_view advice_for_string(std::string_view text);
-/// Warns of comparisons that are spelt otherwise than the values of all engines of a search.
+/// Warns of comparisons in the filter or the query that spell a value differently from the data of all these
+/// engines; see misspelt_comparisons().
 std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing);
-/// Warns where partial matches are sorted with the others, and where only a filter finds what was typed.
+/// Warns where the hits are not those that the words suggest: partial matches are sorted among complete ones,
+/// some matches lack a stop word, or only a filter would find what was typed. Also warns of a filter that
+/// finds nothing because of leading zeros.
 std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool found_nothing);
-/// They name the collection, and count if one engine of a search has them.
+/// Returns warnings where the settings of the plan's collection defeat the search, such as a field whose
+/// words are not searched, or invalid points. Each names the collection, and is reported even if only one
+/// engine of a search gives it. Returns none outside of collections, and without a readable document.
 std::vector<std::string> collection_warnings(const search_plan& p, bool found_nothing);
-/// For the status of a collection: the settings that do not work on these values.
+/// Returns warnings for the status of a collection, about the settings that do not work on its readable
+/// values. A null `readable` allows all keys.
 std::vector<std::string> setting_warnings(const engine_indexes& index, const key_ranges* readable);
 
 } // namespace troupe::search

@@ -20,15 +20,19 @@ public:
   /// The settings are those of the keys outside of collections.
   explicit watch_filters(text_settings settings) : settings_(std::move(settings)) {}
 
-  /// Follows the table if it is newer than the last one, and returns whether it is.
+  /// Switches to this table of collections if it is newer than the current one, and returns whether it is.
   bool use(const collection_table& collections);
-  /// Fails as value_filter::parse() does.
+  /// Parses a filter in the node's language. Fails as value_filter::parse() does.
   result<filter> parse(std::string text);
+  /// Returns whether the value passes the filter, with the language and fields of its collection. Parses the
+  /// filter for that language on first use, and stores the tree in `wanted`. If that fails, the tree for the
+  /// node's language is used.
   bool matches(filter& wanted, const key_value& value);
-  /// How many values it has analysed so far.
+  /// Returns how many values it has analysed so far.
   std::uint64_t analysed() const;
 
 private:
+  /// Returns the matcher for this language, and makes it on first use. The empty name is the node's language.
   value_filter& in_language(const std::string& language);
 
   text_settings settings_;

@@ -12,10 +12,11 @@
 
 namespace troupe::search {
 
-/// For one search at a time, in any engines. It never changes a result.
+/// Serves one search at a time, in any number of engines. What it has cached never changes a result.
 class workspace {
 public:
-  /// What add_highlights() marks, kept from one hit of a page to the next.
+  /// The parsed `query` that add_highlights() marks, kept from one hit of a page to the next. The other
+  /// members are what it was made from.
   struct marked_query {
     std::string text;
     search_syntax syntax;
@@ -30,30 +31,32 @@ public:
              a.as_you_type == b.as_you_type;
     }
   };
-  /// Of one text index. They catch up with its changes when they are used.
+  /// What is cached for one text index. The caches catch up with its changes when they are used.
   struct caches {
     analyzer* words = nullptr;
     term_unions unions;
     readable_views views;
     std::optional<marked_query> last_marked;
-    /// What identifies the vectors from which `auto_floor` was estimated.
+    /// Identifies the sample of vectors from which `auto_floor` was estimated.
     std::vector<std::uint64_t> floor_sample;
-    double auto_floor = 0;
-    /// The documents of that sample, and from which candidates it was drawn after how many puts of vectors.
+    double auto_floor = 0; ///< the minimum similarity for search_request::auto_similarity
+    /// The documents of that sample. It is reused while the next two members are still current.
     std::vector<doc_id> floor_documents;
-    doc_set floor_candidates;
-    std::uint64_t floor_puts = 0;
+    doc_set floor_candidates;     ///< the documents from which it was drawn
+    std::uint64_t floor_puts = 0; ///< vector_index::puts() at that time
   };
 
   explicit workspace(pace pacing = {}) : pacing_(pacing) {}
 
   const pace& pacing() const { return pacing_; }
+  /// Returns the scratch space for searches in a vector graph.
   graph_walk& walk() { return walk_; }
-  /// `owner` lives as long as the caches are right. Precondition: analyzer::make() accepts the settings.
+  /// Returns the caches for `owner`, which is an engine_indexes::cache_owner, and makes them on first use.
+  /// They are valid as long as the owner lives. Precondition: analyzer::make() accepts the settings.
   caches& caches_of(const std::shared_ptr<const void>& owner, const analyzer_settings& settings);
 
   /// Frees the caches whose owner is gone, and everything if more than `bytes_max` would stay. Returns the
-  /// bytes that stay. Takes time for each engine that was searched.
+  /// bytes that stay. Its time grows with the number of engines that were searched.
   std::uint64_t trim(std::uint64_t bytes_max);
 
 private:

@@ -1,7 +1,7 @@
 #pragma once
 
-// A sorted sequence of 64-bit numbers, stored as variable-length differences. Every 64th is also kept whole,
-// so that reading can begin near any number.
+// A sorted sequence of 64-bit numbers, stored as variable-length differences. For every 32nd difference, a
+// mark keeps its offset and the whole number before it, so that reading can begin near any number.
 
 #include "search/documents/varint.hpp"
 
@@ -15,12 +15,12 @@ class ascending_numbers {
 public:
   std::size_t size() const { return size_; }
   std::size_t encoded_bytes() const { return used_; }
-  /// The last number, or 0.
+  /// Returns the last number, or 0 if there is none.
   std::uint64_t back() const { return last_; }
 
-  /// Makes room for so many encoded bytes in all.
+  /// Makes room for a total of this many encoded bytes.
   void reserve(std::size_t bytes) { bytes_.reserve(bytes + growth); }
-  /// Frees the room that is left if it is more than what is used.
+  /// Frees the spare capacity if it is more than half of the buffer.
   void shrink() {
     if (bytes_.capacity() > 2 * bytes_.size()) bytes_.shrink_to_fit();
   }
@@ -32,7 +32,7 @@ public:
     last_ = n;
   }
 
-  /// Calls use(n) for the numbers from `least` on, until it returns false.
+  /// Calls use(n) for the numbers that are at least `least`, in ascending order, until it returns false.
   template <class Use>
   void each_from(std::uint64_t least, Use use) const {
     if (marks_.empty()) return;
@@ -53,12 +53,12 @@ private:
   static constexpr std::size_t growth = 256;
   struct mark {
     std::uint64_t before; ///< the number that precedes the difference at `at`
-    std::size_t at;
+    std::size_t at;       ///< an offset in `bytes_`
   };
 
   std::vector<std::uint8_t> bytes_;
   std::vector<mark> marks_;
-  std::size_t used_ = 0; ///< of bytes_
+  std::size_t used_ = 0; ///< how many of `bytes_` hold numbers
   std::size_t size_ = 0;
   std::uint64_t last_ = 0;
 };

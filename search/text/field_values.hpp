@@ -7,8 +7,8 @@
 
 namespace troupe::search {
 
-/// Returns the types that a field has in some documents of one index, together with those of `known`.
-/// `among` are live slots, or null for all of them.
+/// Returns the types that a field has in the documents `among`, added to those in `known`. `among` must be
+/// live slots; null stands for all of them.
 field_types types_of_field(const inverted_index& index, const slot_set* among, std::string_view field,
                            pace pacing = {}, field_types known = {});
 
@@ -18,13 +18,18 @@ class field_values {
 public:
   explicit field_values(pace pacing) : pacing_(pacing) {}
 
-  /// `among` are live slots, or null for all of them.
+  /// Adds the documents `among` of an index, which must be live slots; null stands for all of them. Both
+  /// arguments must outlive this object. Add all before the first question, because types are cached.
   void add(const inverted_index& index, const slot_set* among) { sources_.push_back({&index, among}); }
 
   field_types types_of(const std::string& field);
+  /// Returns whether any of the documents has a value in exactly this field.
   bool has_field(const std::string& field) { return types_of(field) != field_types{}; }
+  /// Returns whether any of the documents has exactly this string in the field. Strings of more than
+  /// keyword_bytes_max bytes are never found.
   bool has_string(const std::string& field, std::string_view text) const;
-  /// Returns the first string of the field that fits. It gives up after `most` different ones.
+  /// Returns the first string of the field for which `fits` holds. Returns nothing if there is none, or none
+  /// among the first `most` different ones.
   std::optional<std::string> find_string(const std::string& field, std::size_t most,
                                          const std::function<bool(std::string_view)>& fits) const;
 
@@ -38,7 +43,7 @@ private:
 
   pace pacing_;
   std::vector<source> sources_;
-  typed_fields known_types_;
+  typed_fields known_types_; ///< the cache of types_of()
 };
 
 } // namespace troupe::search

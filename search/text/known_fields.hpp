@@ -12,29 +12,34 @@ namespace troupe::search {
 
 class known_fields {
 public:
-  /// `view` is of this index; null: all documents.
+  /// `view` must be a view of this index; null stands for all documents. Both must outlive this object.
   known_fields(const inverted_index& index, const index_view* view)
       : index_(index), visible_(view != nullptr ? view->visible() : nullptr) {}
 
+  /// Returns whether a document has a field with exactly this name.
   bool contains(std::string_view name) const;
-  /// Also for "author" if a document has "author.name".
+  /// Returns whether a document has this field or one inside it, such as "author.name" for "author".
   bool contains_path(const std::string& name) const;
-  /// Whether a document has a string in this field that is too long to be compared.
+  /// Returns whether a document has a string in this field that is too long to be compared.
   bool has_long_strings(std::string_view name) const;
-  /// What is wrong with the field of a boost, if documents have it; empty: nothing.
+  /// Returns a warning if documents have this field but none has a number in it, so that a boost by it has no
+  /// effect. Otherwise returns an empty text.
   std::string problem_of_boosted(const std::string& name) const;
-  /// The field that was most likely meant by a name that no document has: the same in other letter case, one
-  /// or two edits away, or nested. Empty: none. Takes time for each field of the index.
+  /// Returns the field that was most likely meant by a name that no document has: the same in another letter
+  /// case, one or two edits away, or a path that begins or ends with the name. Returns an empty text if there
+  /// is none. Its time grows with the number of fields in the index.
   std::string nearest(std::string_view name) const;
-  /// The least nested fields, and among those the first by name. Takes time for each field of the index.
+  /// Returns up to `most` fields with their types, preferring the least nested and then the first by name.
+  /// Leaves out internal fields. Its time grows with the number of fields in the index.
   typed_fields list(std::size_t most) const;
 
 private:
+  /// Returns whether a document of the view has the field. Always true if the view hides nothing.
   bool is_visible(field_number f) const;
   field_types types_of(std::string_view name) const;
 
   const inverted_index& index_;
-  const slot_set* visible_;
+  const slot_set* visible_; ///< null: all documents
 };
 
 } // namespace troupe::search

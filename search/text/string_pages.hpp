@@ -1,6 +1,7 @@
 #pragma once
 
-// Short strings, one after the other in pages, each behind its length.
+// An append-only store for short strings, which lie one after the other in pages, each preceded by its
+// length.
 
 #include "base/assert.hpp"
 #include "search/documents/allocation.hpp"
@@ -17,7 +18,8 @@ public:
   /// Position 0 has an empty string, and add() never returns it.
   string_pages() : pages_(1) { add({}); }
 
-  /// Returns the position of the copy.
+  /// Copies the text and returns its position, for at(). Preconditions: it has at most string_bytes_max
+  /// bytes, and the store stays below 4 GiB.
   std::uint32_t add(std::string_view text) {
     const auto needed = text.size() + length_bytes_max;
     if (pages_.back().size() + needed > page_bytes) pages_.emplace_back();
@@ -31,7 +33,7 @@ public:
     text_bytes_ += text.size();
     return static_cast<std::uint32_t>(position);
   }
-  /// Valid until the next add().
+  /// Returns the string at this position, which is valid until the next add().
   std::string_view at(std::uint32_t position) const {
     const auto* bytes = pages_[position / page_bytes].data() + position % page_bytes;
     const auto size = *bytes < 0x80 ? *bytes++ : read_varint(bytes);

@@ -9,19 +9,21 @@
 
 namespace troupe::search {
 
-/// For one thread.
+/// Compares strings by the rules of one language. Use it from one thread only.
 class collation {
 public:
-  /// The tag of the order that all languages start from.
+  /// The language tag of the root collation, from which those of all languages are derived.
   static constexpr std::string_view common = "und";
 
-  /// Nothing if ICU knows no such language, or the tag is malformed.
+  /// Returns the collation for a language tag such as "de" or "sv_SE". Returns nothing if ICU knows no such
+  /// language, or the tag is malformed.
   static std::optional<collation> of_language(std::string_view tag);
 
-  /// Bytes that are ordered as the strings are. Times come first, in the order of their instants, and strings
-  /// that the language takes for equal are ordered by their bytes.
+  /// Returns a sort key: comparing such keys bytewise orders their strings. Times come first, in the order of
+  /// their instants, and strings that the language takes for equal are ordered by their bytes.
   std::string key_of(std::string_view text) const;
-  /// False if `text` is sure to be on the far side of the string with this key. Faster than key_of().
+  /// Returns false if `text` certainly comes after the string with this sort key, in the given direction, and
+  /// true otherwise. It is faster than key_of().
   bool may_reach(std::string_view text, std::string_view key, bool descending) const;
 
 private:

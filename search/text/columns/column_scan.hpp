@@ -1,8 +1,9 @@
 #pragma once
 
-// One column of the facts of a field, and the loops over it. They take 64 facts at a time. Where these belong
-// to 64 consecutive slots, as they do when all documents have the field, one word of a bitmap answers for all
-// of them, and values are compared with vector instructions.
+// A column holds the facts of one field and type: the single values that filters, facets and sorting see
+// (field_fact). The loops here take a chunk of 64 facts at a time. Where these belong to 64 consecutive
+// slots, as they do when all documents have the field, one word of a bitmap answers for all of them, and
+// values are compared with SIMD instructions.
 
 #include "search/text/columns/fact_slots.hpp"
 #include "search/text/slot_set.hpp"
@@ -20,12 +21,14 @@ namespace troupe::search {
 
 inline constexpr std::size_t chunk_facts = 64;
 
+/// Fact i says that the document in `slots[i]` has the value `values[i]`.
 template <class T>
 struct column_of {
   fact_slots slots; ///< stored slot numbers (see slot_table), ascending
   std::vector<T> values;
   bool repeats = false; ///< a slot may have several values
 
+  /// Appends a fact. `stored` is a stored slot number, and must not come before the last one.
   void add(slot_t stored, T value) {
     repeats = repeats || (!slots.empty() && slots.back() == stored);
     slots.push_back(stored);
@@ -33,15 +36,18 @@ struct column_of {
   }
   std::uint64_t memory_bytes() const { return slots.memory_bytes() + values.capacity() * sizeof(T); }
 
+  /// Returns the values of the 64 facts from position `at` on, or fewer at the end of the column.
   std::span<const T> chunk(std::size_t at) const {
     return std::span{values}.subspan(at, std::min(chunk_facts, values.size() - at));
   }
-  /// Whether the chunk has one value for each of 64 consecutive slots.
+  /// Returns whether the chunk at this position has one value for each of 64 consecutive slots. Always false
+  /// if the column `repeats`.
   bool is_run(std::size_t at) const {
     return !repeats && at + chunk_facts <= slots.size() &&
            slots[at + chunk_facts - 1] - slots[at] == chunk_facts - 1;
   }
-  /// The first fact of this slot or of a later one.
+  /// Returns the position of the first fact of slot `s` or a later slot, searching from position `from`.
+  /// Returns the size of the column if there is none.
   std::size_t first_of(const slot_table& table, slot_t s, std::size_t from = 0) const {
     for (auto end = slots.size(); from < end;) {
       const auto middle = from + (end - from) / 2;
@@ -52,6 +58,7 @@ struct column_of {
     }
     return from;
   }
+  /// Returns the values of one slot, which may be none.
   std::span<const T> of_slot(const slot_table& table, slot_t s) const {
     const auto first = first_of(table, s);
     auto end = first;
@@ -68,7 +75,7 @@ void each_bit(std::size_t first, std::uint64_t bits, Use use) {
     use(first + static_cast<std::size_t>(std::countr_zero(bits)));
 }
 
-// Each of these returns a bit for each value of a chunk.
+// Each bits_...() function tests the values of a chunk, and returns a mask with bit i set if value i passes.
 
 template <class T, class Fits>
 std::uint64_t bits_where(std::span<const T> chunk, Fits&& fits) {
@@ -78,10 +85,12 @@ std::uint64_t bits_where(std::span<const T> chunk, Fits&& fits) {
   return bits;
 }
 
+/// Returns a mask of the lowest `count` bits. Precondition: `count` is at most 64.
 inline std::uint64_t all_bits(std::size_t count) {
   return count == chunk_facts ? UINT64_MAX : (std::uint64_t{1} << count) - 1;
 }
 
+/// Both bounds are inclusive.
 inline std::uint64_t bits_between(std::span<const double> chunk, double least, double most) {
 #ifdef __SSE2__
   if (chunk.size() == chunk_facts) {
@@ -135,7 +144,7 @@ inline std::uint64_t bits_equal(std::span<const std::uint32_t> chunk, std::uint3
   return bits_where(chunk, [&](std::uint32_t v) { return v == wanted; });
 }
 
-/// Inserts the slots, live or not, of the values for which choose(chunk) sets a bit.
+/// Inserts into `out` the slots, live or not, of the values for which choose(chunk) returns a set bit.
 template <class T, class Choose>
 void insert_chosen(const column_of<T>& column, const slot_table& table, pace pacing, slot_set& out,
                    Choose choose) {
@@ -150,8 +159,8 @@ void insert_chosen(const column_of<T>& column, const slot_table& table, pace pac
   }
 }
 
-/// Calls use(at, bits) for the chunks with facts of these slots; the bits say which facts. Skips long
-/// stretches without any.
+/// Calls use(at, bits) for the chunks that may have facts of the slots `among`. `at` is the position of the
+/// chunk, and bit i says that fact at + i belongs to such a slot. Skips long stretches without any.
 template <class T, class Use>
 void each_chunk_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
                       Use use) {
@@ -177,7 +186,8 @@ void each_chunk_among(const column_of<T>& column, const slot_table& table, pace 
   }
 }
 
-/// Calls use(slot, value) for the facts of these slots, in their order. `work`: of each call.
+/// Calls use(slot, value) for the facts of the slots `among`, in slot order. `work` is what each call costs,
+/// in the units of `pacing`.
 template <class T, class Use>
 void each_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
                 std::size_t work, Use use) {

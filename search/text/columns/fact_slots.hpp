@@ -1,8 +1,8 @@
 #pragma once
 
-// The slots of a column's facts: a sequence of stored slot numbers. Where 64 facts belong to consecutive
-// slots, as they do when all documents have the field, only the first is stored. Where they belong to
-// near ones, as the elements of arrays do, each takes a byte.
+// The slots of a column's facts: a compressed sequence of stored slot numbers (see slot_table), in groups of
+// 64. Where a group has consecutive slots, as it does when all documents have the field, only the first is
+// stored. Where all are within 255 of the first, as with the elements of arrays, each takes a byte.
 
 #include "search/documents/allocation.hpp"
 #include "search/text/slot_table.hpp"
@@ -46,6 +46,7 @@ public:
     push_tightly(far_, offset);
   }
 
+  /// Returns whether fits(stored slot number) holds for any fact.
   template <class Fits>
   bool any_of(Fits fits) const {
     for (std::size_t i = 0; i < size_; ++i)
@@ -63,12 +64,14 @@ private:
   static constexpr std::uint32_t is_far = 1U << 31;
   struct group {
     slot_t first;
-    std::uint32_t list; ///< its place in near_, or with `is_far` in far_, counted in groups; or `consecutive`
+    /// Where the group's offsets are, counted in groups: in `near_`, or in `far_` if the bit `is_far` is set.
+    /// `consecutive` means that none are stored.
+    std::uint32_t list;
   };
 
   std::vector<group> groups_;
-  std::vector<std::uint8_t> near_; ///< differences to the first slot of the group
-  std::vector<slot_t> far_;
+  std::vector<std::uint8_t> near_; ///< offsets from the first slot of the group
+  std::vector<slot_t> far_;        ///< the same, for groups with an offset above 255
   std::size_t size_ = 0;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Counts the values of a field among some documents: for facets, and for one hit of each value.
+// Counts the values of a field among some documents, for facets and for search_request::distinct.
 
 #include "search/text/inverted_index.hpp"
 
@@ -11,14 +11,16 @@
 
 namespace troupe::search {
 
-/// Some documents, grouped by their value in a field. Of several values the first one counts. A document
-/// without a value is a group of its own.
+/// Groups the documents `among` by their value in a field. Of several values the first one counts, with
+/// numbers before booleans before strings. A document without a value is a group of its own.
 class slot_groups {
 public:
   slot_groups(const inverted_index& index, pace pacing, std::string_view field, const slot_set& among);
 
+  /// Returns the number of groups.
   std::uint64_t count() const { return count_; }
-  /// From 1 to count(). Precondition: the slot is one of those that were grouped.
+  /// Returns the number of the slot's group, from 1 to count(). Precondition: the slot was among those
+  /// grouped.
   std::uint32_t of(slot_t s) const { return groups_[s]; }
 
 private:
@@ -29,12 +31,14 @@ private:
 struct facet_counts {
   /// Most frequent first; ties by type (numbers, booleans, strings) and value.
   std::vector<facet_value> values;
-  std::optional<std::pair<json_number, json_number>>
-      range; ///< the least and the greatest number, listed or not
+  /// The least and the greatest number, whether listed in `values` or not. None if there is no number.
+  std::optional<std::pair<json_number, json_number>> range;
 };
 
-/// `among` are live slots. With `groups`, which are of these slots, a value counts once in each group.
-/// `is_listed`: is asked with the text of a value; empty: all are.
+/// Returns the `limit` most frequent values of a field among these slots, which must be live. With `groups`,
+/// made from the same slots, a value counts once for each group that has it. The caller's `is_listed` gets
+/// the text of a value and says whether to list it; an empty function lists all. Strings of more than
+/// keyword_bytes_max bytes are not counted.
 facet_counts count_facet(const inverted_index& index, pace pacing, std::string_view field,
                          const slot_set& among, std::size_t limit, const slot_groups* groups = nullptr,
                          const std::function<bool(std::string_view)>& is_listed = {});

@@ -1,6 +1,7 @@
 #pragma once
 
-// Orders documents by the values of a field. Of several values of a document the one that comes first counts.
+// Orders documents by the values of a field. If a document has several, the one that sorts first counts. A
+// null `alphabet` orders strings by sortable_text().
 
 #include "search/text/columns/collation.hpp"
 #include "search/text/columns/leading_slots.hpp"
@@ -9,11 +10,13 @@
 
 namespace troupe::search {
 
-/// Decides as much of the choice as this key can, in one pass over the field's columns. `alphabet`:
-/// null orders strings by their bytes.
+/// Applies one sort key to `choice`: moves the slots that are certainly among the first to `chosen`, and
+/// drops those that certainly are not. Ties stay undecided for the next key. Documents without a value come
+/// last. Takes one pass over the field's columns.
 void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
                      const collation* alphabet);
 
+/// Returns the value by which this key sorts the document, of kind `none` if it has none in the field.
 sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s,
                          const collation* alphabet = nullptr);
 

@@ -1,7 +1,7 @@
 #pragma once
 
-// Filters and orders documents by their points in a field. Distances are on a sphere of the earth's mean
-// radius, and differ from those on the ellipsoid by at most 0.6 %.
+// Filters and orders documents by their geographic points in a field. Distances are on a sphere of the
+// earth's mean radius, and differ from those on the ellipsoid by at most 0.6 %.
 
 #include "command/places.hpp"
 #include "search/documents/points.hpp"
@@ -10,23 +10,28 @@
 
 namespace troupe::search {
 
-/// Refers to the index. Of several points of a document one has to be within an area, and the nearest counts.
+/// A document with several points is within an area if any of them is, and its distance is that of the
+/// nearest. The index must outlive this object.
 class field_places {
 public:
   field_places(const inverted_index& index, pace pacing, std::string_view field);
 
-  /// Precondition: it has a radius.
+  /// Removes from `among` the slots without a point in the circle. Precondition: `circle` has a radius.
   void keep_within(const geo_near& circle, slot_set& among) const;
+  /// Removes from `among` the slots without a point in the box, which may cross the date line.
   void keep_within(const geo_box& box, slot_set& among) const;
-  /// In metres; none without a point.
+  /// Returns the distance in metres, rounded to millimetres, or nothing if the document has no point.
   std::optional<double> distance_of(slot_t s, const geo_near& from) const;
-  /// As narrow_by_field().
+  /// Does what narrow_by_field() does, with the distance as the sort key.
   void narrow_by_distance(const geo_near& from, bool descending, slot_choice& choice) const;
+  /// Returns false if invalid_among() would certainly find nothing. Takes constant time.
   bool may_have_invalid() const { return !column_->booleans.slots.empty(); }
-  /// Those of these slots that have something in the field that is no valid point.
+  /// Returns those of the slots that have something in the field that is not a valid point.
   slot_set invalid_among(const slot_set& among) const;
 
 private:
+  /// Keeps in `among` the slots with a point between these latitudes, inclusive and in the units of
+  /// grid_point, for which fits(grid_point) holds.
   template <class Fits>
   void keep_between(std::int64_t south, std::int64_t north, slot_set& among, Fits fits) const;
 

@@ -1,10 +1,10 @@
 #pragma once
 
-// Numbers the keywords of all columns, and counts the facts that have each.
+// Numbers the keywords (the short strings in fields) of all columns, and counts the facts that have each.
 //
 // Most bytes of keywords belong to strings that only one document has: names, addresses, descriptions. Such a
-// keyword is not copied; it refers to its place in the stored value. That keeps a replaced value in memory
-// until its facts are reclaimed, so only small values that are not much larger than their keywords are
+// keyword is not copied; it points into the stored value, which it "shares". That keeps a replaced value in
+// memory until its facts are reclaimed, so only small values that are not much larger than their keywords are
 // shared. Values on disk never are. The copy of a UUID is packed, and takes 16 bytes instead of 48.
 
 #include "base/blob.hpp"
@@ -21,7 +21,8 @@
 
 namespace troupe::search {
 
-/// Where the text is in the value, if these are the same bytes in memory.
+/// Returns the offset of `text` in `value` if it points into the value's memory, and otherwise nothing. It
+/// compares addresses, not contents.
 inline std::optional<std::size_t> offset_within(std::string_view value, std::string_view text) {
   const auto offset =
       reinterpret_cast<std::uintptr_t>(text.data()) - reinterpret_cast<std::uintptr_t>(value.data());
@@ -35,41 +36,44 @@ public:
   keyword_table(const keyword_table&) = delete;
   keyword_table& operator=(const keyword_table&) = delete;
 
-  /// Whether acquire() should be given a value that has so many bytes of keywords in all.
+  /// Returns whether a value whose keywords have `keyword_bytes` in total should be passed to acquire().
   static bool is_worth_sharing(const blob& value, std::size_t keyword_bytes) {
     constexpr std::size_t shared_value_ratio = 32;
     return value.size() <= keyword_bytes * shared_value_ratio;
   }
 
-  /// Counts one more fact with a text of at most keyword_bytes_max bytes, and returns the text's number.
-  /// `value`: that of the fact's document; it need not contain the text. `replaced`: the value that the
-  /// document had before.
+  /// Counts one more fact with this text of at most keyword_bytes_max bytes, and returns the text's number.
+  /// `value` is that of the fact's document; the text is copied if the value does not contain it. `replaced`
+  /// is the document's former value: a keyword that shares it may then move to the new one without a copy.
   term_id acquire(std::string_view text, const blob& value, const blob& replaced = {}) {
     return acquire(hashed{text, hash_of_text(text)}, value, replaced);
   }
-  /// The same in two steps, so that the cache misses of many texts overlap.
+  /// A text with its hash, for acquiring in two steps, so that the cache misses of many texts overlap.
   struct hashed {
     std::string_view text;
     std::size_t hash = 0;
   };
+  /// Hashes the text and prefetches its entry of the hash table, for a later acquire().
   hashed prefetch(std::string_view text) const;
   term_id acquire(const hashed& wanted, const blob& value, const blob& replaced = {});
+  /// Counts one more fact for a keyword that is in use.
   void acquire(term_id id) { ++keywords_[id].facts; }
-  /// After the last fact the number is reused for another text.
+  /// Counts one fact less. After the last one the keyword is freed, and its number is reused for another
+  /// text.
   void release(term_id id);
-  /// Frees the room of released keywords if they were most of all.
+  /// Shrinks the hash table if it is mostly empty, and frees the storage of UUIDs if none is left.
   void shrink();
 
-  /// term_dictionary::none if no fact has it.
+  /// Returns the number of the text, or term_dictionary::none if no fact has it.
   term_id find(std::string_view text) const;
-  /// Valid until the next change.
+  /// Returns the text of a keyword, which is valid until the table changes.
   keyword_text text(term_id id) const {
     const auto& k = keywords_[id];
     if (k.is_uuid()) [[unlikely]]
       return keyword_text{packed_uuid{uuids_[k.uuid_place()], k.is_upper_case()}};
     return keyword_text{{k.bytes.view().data() + k.begin, k.size}};
   }
-  /// Larger than every number in use.
+  /// Returns a number that is larger than every number in use.
   std::size_t limit() const { return keywords_.size(); }
 
   void reserve(std::size_t keywords);
@@ -77,8 +81,8 @@ public:
   std::uint64_t memory_bytes() const;
 
 private:
-  /// A packed UUID has no `bytes`. Then `begin` and `size` together are twice the number of its place in
-  /// `uuids_`, counted from 1, plus 1 for upper case.
+  /// The text is `size` bytes at `begin` in `bytes`. A packed UUID has no `bytes`; `begin` and `size` are
+  /// then the high and low half of 2 * (its position in `uuids_` + 1), plus 1 for upper case.
   struct keyword {
     blob bytes; ///< the text alone, or a value that contains it
     std::uint16_t begin = 0;
@@ -106,16 +110,20 @@ private:
     bool operator()(term_id a, const hashed& b) const { return table->text(a) == b.text; }
   };
 
+  /// Gives the keyword its own copy of the text, packed if it is a UUID.
   void copy(keyword& k, std::string_view text);
+  /// Makes the keyword point to the text within `value`. Returns false, and changes nothing, if the text is
+  /// empty, or the value is on disk, is larger than 8 KiB or does not contain the text literally.
   bool refer_to(keyword& k, std::string_view text, const blob& value);
+  /// Replaces the keyword's storage, frees its former UUID if it had one, and updates `copied_bytes_`.
   void place(keyword& k, blob bytes, std::size_t begin, std::size_t size);
 
   paged_array<keyword> keywords_; ///< by number
   absl::flat_hash_set<term_id, text_hash, text_equal> by_text_{0, text_hash{this}, text_equal{this}};
-  std::vector<term_id> free_;
+  std::vector<term_id> free_; ///< released numbers
   paged_array<decltype(packed_uuid::bytes)> uuids_;
-  std::vector<std::uint32_t> free_uuids_;
-  std::uint64_t copied_bytes_ = 0;
+  std::vector<std::uint32_t> free_uuids_; ///< unused positions in `uuids_`
+  std::uint64_t copied_bytes_ = 0;        ///< allocated for texts that are neither shared nor packed
 };
 
 } // namespace troupe::search

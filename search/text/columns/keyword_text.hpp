@@ -1,6 +1,6 @@
 #pragma once
 
-// UUIDs as 16 bytes, and the text of a keyword, which may have been kept that way.
+// Packs UUIDs into 16 bytes, and gives access to the text of a keyword whether it is packed or not.
 
 #include <array>
 #include <compare>
@@ -16,12 +16,15 @@ struct packed_uuid {
   std::array<std::uint8_t, 16> bytes{};
   bool is_upper_case = false;
 
-  /// Returns nothing unless the text has the usual form with hyphens, and letters of one case.
+  /// Packs the text of a UUID. Returns nothing unless it has the usual form with hyphens, and letters of one
+  /// case.
   static std::optional<packed_uuid> of(std::string_view text);
+  /// Writes the text from which it was packed.
   void write(std::array<char, text_bytes>& out) const;
 };
 
-/// Refers to a text, or holds that of a UUID. So view() is valid only as long as this object.
+/// Points to a text that is stored elsewhere, or holds the unpacked text of a UUID. So view() is valid only
+/// as long as this object lives.
 class keyword_text {
 public:
   explicit keyword_text(std::string_view text) : size_(text.size()), elsewhere_(text.data()) {}

@@ -13,21 +13,23 @@ namespace troupe::search {
 
 /// The state of choosing the first `wanted` of some slots, one sort key after the other.
 struct slot_choice {
-  std::size_t wanted = 0;          ///< beyond `chosen`
-  slot_set undecided;              ///< equal by all keys so far
+  std::size_t wanted = 0;          ///< how many have yet to be chosen
+  slot_set undecided;              ///< the remaining candidates, equal by all keys so far
   std::vector<slot_t> chosen = {}; ///< in no order
 };
 
+/// Applies one sort key to a slot_choice: offer() the values of the undecided slots, then call decide().
 template <class Value>
 class leading_slots {
 public:
-  /// Precondition: `count` is not 0.
+  /// `count` is slot_choice::wanted. Precondition: it is not 0.
   leading_slots(std::size_t count, bool descending) : count_(count), descending_(descending) {}
 
-  /// No later value can be among the first ones; null: not known yet.
+  /// Returns a value such that none that sorts after it can be among the first `count`, so that the caller
+  /// may skip those. Returns null if there is no bound yet.
   const Value* bound() const { return bound_ ? &*bound_ : nullptr; }
 
-  /// The values of a slot come one after the other, and the first of them in the order counts.
+  /// Considers a value of a slot. Offer all values of a slot in a row; the one that sorts first counts.
   template <class View>
   void offer(slot_t s, const View& value) {
     if (bound_ && before(*bound_, value)) return;
@@ -37,8 +39,9 @@ public:
     current_ = value;
   }
 
-  /// Moves the slots that are certainly among the first from `undecided` to `chosen`. Returns true if enough
-  /// slots had a value; then only those that tie for the last places remain undecided.
+  /// Moves the slots that are certainly among the first from `undecided` to `chosen`. Returns true if at
+  /// least `count` slots had a value; then only those that tie for the last ranks remain undecided. Otherwise
+  /// those without a value remain.
   bool decide(slot_choice& choice) {
     keep_current();
     if (ahead_.size() >= count_) tighten();
@@ -59,6 +62,7 @@ private:
     return descending_ ? b < a : a < b;
   }
 
+  /// Files the slot that was offered last under `ahead_` or `ties_`, or drops it if it is beyond the bound.
   void keep_current() {
     const auto s = std::exchange(current_slot_, UINT32_MAX);
     if (s == UINT32_MAX) return;
@@ -70,6 +74,7 @@ private:
     if (ahead_.size() > 2 * count_ + 32) tighten();
   }
 
+  /// Moves the bound to the value of rank `count_` in `ahead_`, and drops the slots beyond it.
   void tighten() {
     const auto last = ahead_.begin() + static_cast<std::ptrdiff_t>(count_ - 1);
     std::nth_element(ahead_.begin(), last, ahead_.end(),
@@ -86,8 +91,8 @@ private:
   std::optional<Value> bound_;
   std::vector<std::pair<Value, slot_t>> ahead_; ///< before the bound
   std::vector<slot_t> ties_;                    ///< at the bound
-  slot_t current_slot_ = UINT32_MAX;
-  Value current_{};
+  slot_t current_slot_ = UINT32_MAX;            ///< the slot that is being offered; UINT32_MAX: none
+  Value current_{};                             ///< its best value so far
 };
 
 } // namespace troupe::search

@@ -1,7 +1,8 @@
 #pragma once
 
-// The facts of a field that few documents have, as bytes. Objects that are used as maps bring millions of
-// such fields, and columns would take some 500 bytes for each. One fact mostly needs no allocation here.
+// The facts of a field that few documents have, encoded as bytes. JSON objects that are used as maps bring
+// millions of such fields, and columns would take some 500 bytes for each. Here a single fact mostly needs no
+// allocation.
 
 #include "search/documents/varint.hpp"
 #include "search/text/postings/byte_run.hpp"
@@ -11,13 +12,13 @@
 
 namespace troupe::search {
 
-/// A value of any column.
+/// One decoded fact, of any type.
 struct packed_fact {
   enum class type : std::uint8_t { number, large_number, keyword, boolean, long_string };
-  slot_t stored = 0;
+  slot_t stored = 0; ///< the stored slot number of its document
   type tag = type::long_string;
-  std::uint64_t bits = 0;  ///< of the double; the number of a keyword; 0 or 1
-  std::int16_t beyond = 0; ///< of a large number
+  std::uint64_t bits = 0;  ///< the bits of a double, the number of a keyword, or a boolean's 0 or 1
+  std::int16_t beyond = 0; ///< json_number::beyond of a large number
 };
 
 class packed_facts {
@@ -50,7 +51,8 @@ private:
   using type = packed_fact::type;
   static constexpr unsigned tag_bits = 3;
 
-  /// Round doubles end with zero bytes, so that they are short varints when they are reversed.
+  /// Reverses the bytes of a `number`, and returns the bits of other types unchanged. Round doubles end with
+  /// zero bytes, so reversed they are short varints. The function is its own inverse.
   static std::uint64_t turned(type tag, std::uint64_t bits) {
     return tag == type::number ? __builtin_bswap64(bits) : bits;
   }

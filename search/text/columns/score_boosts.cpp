@@ -112,7 +112,6 @@ double score_boosts::factor_max() const {
   return product;
 }
 
-/// The slots that have at least this measure.
 slot_set score_boosts::reaching(const boost& one, double measure, slot_set among) const {
   if (one.places) {
     one.places->keep_within(geo_near{{}, from_.lat, from_.lng, std::max(-measure, 0.0)}, among);

@@ -8,49 +8,62 @@
 
 namespace troupe::search {
 
-/// Refers to the index. For one thread.
+/// The index must outlive it. Use it from one thread only, even its const functions. In the add functions,
+/// `text` is the boost as it was written, for explain(). A boost gives the factor 1 to a document that has no
+/// suitable value.
 class score_boosts {
 public:
   score_boosts(const inverted_index& index, pace pacing) : index_(index), pacing_(pacing) {}
 
-  /// `text`: the boost as it was written.
+  /// Adds a boost by a number n in the field. Its factor is `weight` to the power of log10(1 + n), mirrored
+  /// for negative n. Does nothing if the index has no such field.
   void add_field(std::string text, std::string_view field, double weight);
+  /// Adds a boost that gives the slots in `holding` the factor `weight`.
   void add_condition(std::string text, slot_set holding, double weight);
-  // The weight applies at the origin. Its difference from 1 halves with each `half` of milliseconds or
-  // metres.
+  /// Adds a boost that decays with the time in the field. The factor is `weight` at `now_ms`, and its
+  /// difference from 1 halves with each `half` milliseconds before or after that.
   void add_age(std::string text, std::string_view field, double weight, double half, std::int64_t now_ms);
+  /// Adds a boost that decays in the same way, with each `half` metres of distance from `from`.
   void add_distance(std::string text, const field_places& places, double weight, double half,
                     const geo_near& from);
 
-  /// Positive and finite. Fastest for ascending slots.
+  /// Returns the product of all boosts for a document, which is positive and finite. It is fastest when
+  /// called for ascending slots.
   double factor(slot_t s) const;
-  /// No factor is larger. The first call reads the whole columns.
+  /// Returns an upper bound of factor(). The first call reads the whole columns of the boosts by a field.
   double factor_max() const;
-  /// Erases slots whose factor is below `least`; with several boosts not all of them.
+  /// Removes from `among` slots whose factor is below `least`. It may leave some of them, above all with
+  /// several boosts.
   void keep_at_least(double least, slot_set& among) const;
-  /// Those whose factor is not 1.
+  /// Returns the boosts whose factor for this document is not 1.
   std::vector<score_factor> explain(slot_t s) const;
 
 private:
-  /// Its factor follows from a document's largest measure: a number, or the negated age or distance.
+  /// One boost. Unless it is a condition, its factor follows from the document's largest "measure": a number,
+  /// or the negated age or distance.
   struct boost {
     std::string text;
     double weight = 1;
-    double half = 0;                                          ///< 0: it is no decay
-    std::shared_ptr<const field_columns::column> column = {}; ///< of a field
-    std::optional<slot_set> holding = {};                     ///< of a condition
-    std::optional<field_places> places = {};                  ///< of a distance
-    mutable std::size_t last_fact = 0;                        ///< that was read
-    mutable double most = 0;                                  ///< of its factors; 0: not yet known
+    double half = 0;                                          ///< 0: it does not decay
+    std::shared_ptr<const field_columns::column> column = {}; ///< set for a number or an age
+    std::optional<slot_set> holding = {};                     ///< set for a condition
+    std::optional<field_places> places = {};                  ///< set for a distance
+    mutable std::size_t last_fact = 0;                        ///< where the last lookup ended
+    mutable double most = 0;                                  ///< its largest factor; 0: not yet known
 
+    /// Returns the factor for a measure; 1 for -infinity, which stands for no value.
     double factor_at(double measure) const;
+    /// Returns the measure that has this factor: the inverse of factor_at().
     double measure_for(double factor) const;
   };
 
+  /// Returns the number itself or, for a decay, the negated milliseconds between that time and now.
   double measure_of(const boost& one, double number) const;
   double measure_of(const boost& one, json_number number) const { return measure_of(one, number.nearest); }
+  /// Returns the measure of a string: -infinity unless the boost decays and the string is a time.
   double measure_of(const boost& one, term_id keyword) const;
   double factor_of(const boost& one, slot_t s) const;
+  /// Returns those of the slots that have at least this measure.
   slot_set reaching(const boost& one, double measure, slot_set among) const;
 
   const inverted_index& index_;

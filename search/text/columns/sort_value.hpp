@@ -15,20 +15,21 @@ struct sort_value {
   enum class kind : std::uint8_t { number, boolean, string, none };
 
   kind tag = kind::none;
-  json_number number = {}; ///< of a boolean 0 or 1
-  std::string text = {};   ///< as sortable_text() returns it
+  json_number number = {}; ///< a number, or a boolean's 0 or 1
+  std::string text = {};   ///< from sortable_text(), or from collation::key_of()
 
-  /// Ascending.
+  /// Compares in ascending order.
   friend auto operator<=>(const sort_value&, const sort_value&) = default; // NOLINT(modernize-use-nullptr)
 };
 
-/// Less: `a` comes first. In either direction numbers come first, then booleans, strings, and documents
-/// without a value.
+/// Returns `less` if `a` comes first. In either direction numbers come first, then booleans, strings, and
+/// documents without a value.
 std::partial_ordering compare(const sort_value& a, const sort_value& b, bool descending);
 
-/// Strings are ordered by these bytes: their own, but times as if they were all written alike and in UTC. The
-/// result may point into `scratch`.
+/// Returns the bytes by which a string is ordered without a collation: its own, except that times are
+/// normalised to one format in UTC. The result may point into `scratch`.
 std::string_view sortable_text(std::string_view text, std::string& scratch);
+/// Returns the sort value of a string, with its sortable_text().
 sort_value value_of_string(std::string_view text);
 
 } // namespace troupe::search

@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds the documents of which a whole text is what was typed, or what was probably meant.
+// Finds the documents in which a whole text, such as a title, equals what was typed or probably meant.
 
 #include "search/text/matching/match_finder.hpp"
 
@@ -8,11 +8,12 @@
 
 namespace troupe::search {
 
-/// Returns what index_view::completions_of() does.
+/// Supplied by the caller. Returns what index_view::completions_of() does for this prefix.
 using completer = std::function<const std::vector<completion>&(const std::string& beginning)>;
 
-/// For a node of type `whole`. In ascending order of slots, each with its best text. The index does not know
-/// the field of a text, so with chosen fields a text counts if one of them has as many words.
+/// Returns the matches of a node of type `whole` in slot order, each weighted by its best text. A text that
+/// many documents have counts only if it was typed exactly. The index does not know the field of a text, so
+/// if `fields` names some, a text counts if one of those fields has the same number of words.
 std::vector<weighted_match> find_wholes(const index_view& view, const query_node& whole,
                                         const field_choice& fields, const completer& completions_of);
 

@@ -4,11 +4,12 @@
 
 namespace troupe::search {
 
-/// A match that was computed before a cursor is used.
+/// A match that is computed in advance, for a cursor to iterate over.
 struct found_match {
   slot_t slot = 0;
-  std::uint32_t frequency : 30 = 0; ///< occurrences by the weights of their fields, in 1 / frequency_unit
-  std::uint32_t distance : 2 = 0;   ///< edit distance between a fuzzy match and the word in the query
+  /// The occurrences, weighted by their fields, times frequency_unit.
+  std::uint32_t frequency : 30 = 0;
+  std::uint32_t distance : 2 = 0; ///< edit distance between a fuzzy match and the word in the query
 };
 inline constexpr std::uint32_t found_frequency_max = (1U << 30) - 1;
 inline constexpr double frequency_unit = 64;

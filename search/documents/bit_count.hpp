@@ -4,7 +4,8 @@
 
 namespace troupe::search {
 
-/// As std::popcount(), which calls a library function in builds for every x86-64 processor.
+/// Returns the number of set bits. std::popcount() would call a library function in builds that have to run
+/// on every x86-64 processor.
 constexpr std::uint64_t bit_count(std::uint64_t bits) {
   bits -= bits >> 1 & 0x5555555555555555U;
   bits = (bits & 0x3333333333333333U) + (bits >> 2 & 0x3333333333333333U);

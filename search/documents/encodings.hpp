@@ -7,9 +7,11 @@
 
 namespace troupe::search {
 
-/// With a byte order mark, or ASCII without one. Reads at most 1 KiB.
+/// Returns whether the bytes look like UTF-16: with a byte order mark, or mostly ASCII characters without
+/// one. Reads at most 1 KiB.
 bool looks_like_utf16(std::string_view bytes);
-/// Latin-1, Windows-1251, GBK and others that extend ASCII. Stops at the first control character.
+/// Returns whether the bytes look like text in Latin-1, Windows-1251, GBK or another encoding that extends
+/// ASCII. Returns false for valid UTF-8, and as soon as it meets a control character other than white space.
 bool looks_like_legacy_text(std::string_view bytes);
 
 } // namespace troupe::search

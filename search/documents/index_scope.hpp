@@ -16,10 +16,11 @@ struct index_scope {
   std::size_t value_bytes_max = std::size_t{1024} * 1024; ///< longer values are not indexed
   bool text_values = true;
   bool json_values = true;
-  /// The key whose value is the synonyms (search/words/synonyms.hpp), and is not searched itself; empty:
-  /// none.
+  /// The key whose value holds the synonyms (search/words/synonyms.hpp), and is not searched itself. Empty if
+  /// there is none.
   std::string synonyms_key;
 
+  /// Returns whether a value with this key, type and size is indexed.
   bool covers(std::string_view key, media_type type, std::size_t bytes) const {
     if (!synonyms_key.empty() && key == synonyms_key) return false;
     if (bytes > value_bytes_max || (type == media_type::text && !text_values) ||

@@ -8,6 +8,8 @@
 
 namespace troupe::search {
 
+/// Counts down an allowance of work (a "turn"). The caller of a search derives from it and implements
+/// used_up(). The allowance is unlimited until allow() is called.
 class work_meter {
 public:
   work_meter() = default;
@@ -15,13 +17,15 @@ public:
   work_meter& operator=(const work_meter&) = delete;
   virtual ~work_meter() = default;
 
+  /// Subtracts from the allowance, and calls used_up() if that is exceeded.
   void spend(std::size_t work) {
     left_ -= static_cast<std::int64_t>(work);
     if (left_ < 0) [[unlikely]]
       used_up();
   }
 
-  /// While it lives, the work fills a cache: it does not shorten the turn, and should not be given up.
+  /// While it lives, the work is marked as filling a cache: the search should not be abandoned then, and
+  /// afterwards the allowance is restored to what it was. `meter` may be null.
   class cache_fill {
   public:
     explicit cache_fill(work_meter* meter) : meter_(meter), left_(meter ? meter->left_ : 0) {
@@ -41,10 +45,13 @@ public:
   };
 
 protected:
+  /// Returns whether a cache_fill is alive.
   bool fills_cache() const { return fills_cache_; }
+  /// Sets the work that may be spent before the next used_up().
   void allow(std::int64_t work) { left_ = work; }
-  /// Must neither change an index nor use the workspace of this search. May throw, which ends the search and
-  /// leaves both intact.
+  /// Is called on the thread of the search when the allowance is exceeded, and again by each spend() until
+  /// allow() is called. It must neither change an index nor use the workspace of this search. It may throw,
+  /// which ends the search and leaves both intact.
   virtual void used_up() = 0;
 
 private:
@@ -52,15 +59,16 @@ private:
   bool fills_cache_ = false;
 };
 
-/// Where a search reports its work. A unit is roughly a nanosecond; nothing reads a clock, so a search is
-/// interrupted at the same places each time.
+/// A copyable handle to which a search reports its work. A unit is roughly a nanosecond; nothing reads a
+/// clock, so a search is interrupted at the same points each time.
 struct pace {
   work_meter* meter = nullptr; ///< null: searches are never interrupted
 
+  /// Reports work. The call may block or throw; see work_meter::used_up().
   void spend(std::size_t work) const {
     if (meter != nullptr) meter->spend(work);
   }
-  /// For sorting lists of any length.
+  /// Returns a comparator that reports work for each call of `less`, so that a long sort can be interrupted.
   template <class Less>
   auto comparing(Less less) const {
     return [*this, less](const auto& a, const auto& b) {

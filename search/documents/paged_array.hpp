@@ -14,14 +14,15 @@ namespace troupe::search {
 template <class T>
 class paged_array {
 public:
-  /// jemalloc adds 4 KiB to each allocation of 16 KiB or more.
+  /// The number of elements in a page. A page stays below 16 KiB, because jemalloc adds 4 KiB to each
+  /// allocation from that size on.
   static constexpr std::size_t page_size = std::bit_floor(std::size_t{14} * 1024 / sizeof(T));
 
   std::size_t size() const { return size_; }
   T& operator[](std::size_t i) { return pages_[i / page_size][i % page_size]; }
   const T& operator[](std::size_t i) const { return pages_[i / page_size][i % page_size]; }
 
-  /// Appends value-initialised elements until there are at least so many.
+  /// Appends value-initialised elements until there are at least `size`.
   void grow_to(std::size_t size) {
     while (size_ < size) {
       if (size_ % page_size == 0) pages_.emplace_back();
@@ -36,7 +37,7 @@ public:
     grow_to(size_ + 1);
     pages_.back().back() = std::move(value);
   }
-  /// Keeps at most so many elements, and frees the memory of the others.
+  /// Keeps at most the first `size` elements, and frees the memory of the others.
   void truncate(std::size_t size) {
     if (size >= size_) return;
     size_ = size;
@@ -54,7 +55,7 @@ public:
   }
 
 private:
-  /// Later pages are allocated whole.
+  /// This many pages grow step by step. Later ones are allocated whole.
   static constexpr std::size_t gradual_pages = 32;
 
   std::vector<std::vector<T>> pages_;

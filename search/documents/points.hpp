@@ -1,7 +1,7 @@
 #pragma once
 
-// Points on the earth, as facts of fields that no value can have. So they are saved and reclaimed like
-// others.
+// Geographic points. They are stored as numeric facts of internal fields, whose names no value can have, and
+// so are saved and reclaimed like other facts.
 
 #include "search/documents/document.hpp"
 
@@ -11,7 +11,7 @@
 
 namespace troupe::search {
 
-/// In units of 1e-7 degrees, about a centimetre, from the south pole and from the date line.
+/// A point in units of 1e-7 degrees, about a centimetre, north of the south pole and east of the date line.
 struct grid_point {
   static constexpr double units_in_degree = 1e7;
   static constexpr std::uint32_t north_pole = 1'800'000'000;
@@ -26,7 +26,7 @@ struct grid_point {
             static_cast<std::uint32_t>(std::llround((lng + 540) * units_in_degree) % circle)};
   }
 
-  /// A positive, finite number. These ascend with the latitude.
+  /// Encodes the point as a positive, finite double. These ascend with the latitude. of_fact() decodes it.
   double as_fact() const { return std::bit_cast<double>((std::uint64_t{lat} << 32 | lng) + least_normal); }
   static grid_point of_fact(double fact) {
     const auto bits = std::bit_cast<std::uint64_t>(fact) - least_normal;
@@ -37,15 +37,17 @@ private:
   static constexpr std::uint64_t least_normal = std::uint64_t{1} << 52;
 };
 
-/// No UTF-8 has this byte.
+/// Begins the names of internal fields. This byte never occurs in UTF-8.
 inline constexpr char points_mark = '\xFF';
 
-/// Its numbers are the points in `field`. It has a boolean if something there is no valid point.
+/// Returns the name of the internal field for the points in `field`. Its numbers are the points, and it has a
+/// boolean for anything there that is not a valid point.
 inline std::string points_field(std::string_view field) {
   return points_mark + std::string{field};
 }
 
-/// Adds the facts of points_field() for each of these fields of a JSON value.
+/// Appends the facts of points_field() for each of these fields of a JSON value. A point is an object with
+/// latitude and longitude, or a GeoJSON point; a field may have an array of them. Nulls are skipped.
 void add_points(std::string_view json, std::span<const std::string> fields, std::vector<field_fact>& facts);
 
 } // namespace troupe::search

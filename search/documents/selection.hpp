@@ -1,6 +1,6 @@
 #pragma once
 
-// A JSON value with only some of its members.
+// Cuts a JSON value down to some of its members, for search_request::select.
 
 #include "command/search.hpp"
 
@@ -9,9 +9,9 @@
 
 namespace troupe::search {
 
-/// Leaves in the value of the hit the members with these paths ("author.name"), in the order and the spelling
-/// of the value. Paths lead through arrays. Without paths, and for a value that is no JSON object or array,
-/// nothing changes.
+/// Removes from the hit's value all members but those with these paths, such as "author.name". The rest keeps
+/// its order and spelling. Paths lead through arrays. Nothing changes without paths, or if the value is not a
+/// JSON object or array.
 void select_members(search_hit& hit, std::span<const std::string> paths);
 
 } // namespace troupe::search

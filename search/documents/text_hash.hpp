@@ -8,14 +8,16 @@
 
 namespace troupe::search {
 
-/// For hash tables. Differs between processes, so it must not show in a result or a file. Where absl has a
-/// string_view of its own, it would hash the standard one with std::hash, which is slower and has no seed.
+/// Returns a hash for hash tables. It differs between processes, so it must not show in a result or a file.
+/// The text is converted because, where absl has a string_view of its own, it would hash the standard one
+/// with std::hash, which is slower and has no seed.
 inline std::size_t hash_of_text(std::string_view text) {
   return absl::Hash<absl::string_view>{}(absl::string_view{text.data(), text.size()});
 }
 
-/// Enlarges a full hash set that holds the numbers below its size, and hashes them by their texts. The set
-/// would read the texts in random order, with two cache misses each, and keep both tables meanwhile.
+/// Enlarges a hash set if it is full, by inserting its elements again in ascending order. The set must hold
+/// exactly the numbers below its size, hashed by the texts that they stand for. Growing by itself, it would
+/// read those texts in random order, with two cache misses each, and keep both tables meanwhile.
 template <class Set>
 void grow_in_order(Set& numbers) {
   const auto count = numbers.size();

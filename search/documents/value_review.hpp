@@ -1,7 +1,8 @@
 #pragma once
 
-// Tells writers which values search will not find, although it is meant to. Pure functions. Silent for binary
-// data, for what the writer declared to be bytes, and for the keys and types that the scope leaves out.
+// Warns writers of values that search will not find, although they probably expect it to. These are pure
+// functions. There is no warning for binary data, for what the writer declared to be bytes, or for the keys
+// and types that the scope leaves out.
 
 #include "command/write_warnings.hpp"
 #include "search/documents/index_scope.hpp"
@@ -17,13 +18,17 @@ struct value_warning {
   std::string text; ///< names the key and says what to do; printable ASCII
 };
 
-/// Parses only text that begins like JSON, and JSON that has enough colons for too many fields.
+/// Returns the first warning that applies to the value, if any: it is not UTF-8, is too large, has the wrong
+/// media type, or has too many fields. It parses only text that begins like JSON, and JSON that has enough
+/// colons for too many fields.
 std::optional<value_warning> review_value(const index_scope& scope, const put_operation& put,
                                           const value_source& source);
 
 using put_reviewer = std::function<std::optional<value_warning>(const put_operation&)>;
 
-/// Reviews every put. Null if none has a warning.
+/// Calls the caller's `review_put` for every put of the transaction, in both branches and in nested ones.
+/// Each branch keeps the texts of the first write_warnings_max warnings, and counts all. Returns null if
+/// there is no warning.
 std::shared_ptr<const write_warnings> review_write(const transaction& write, const put_reviewer& review_put);
 
 } // namespace troupe::search

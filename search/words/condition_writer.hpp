@@ -10,13 +10,16 @@
 
 namespace troupe::search {
 
-/// Names and values keep their places in the text; the other lexemes get that of the condition so far.
+/// Names and values keep their own byte ranges in the query. The lexemes that it makes up get the range of
+/// the condition so far.
 class condition_writer {
 public:
+  /// `name` is the field, and `begin` the offset of the condition in the query.
   condition_writer(lexeme name, std::uint32_t begin) : name_(std::move(name)), begin_(begin) {}
 
   const lexeme& name() const { return name_; }
   void open() { add(lexeme::type::open); }
+  /// Writes an opening parenthesis around the bounds of a range; see lexeme::opens_range.
   void open_range() {
     open();
     out_.back().opens_range = true;
@@ -25,7 +28,8 @@ public:
   void either() { add(lexeme::type::either, "OR"); }
   void minus() { add(lexeme::type::minus); }
 
-  /// All values but those that write() describes, which is one comparison or group.
+  /// Writes `(* -X)`, which matches all values but those of X. write() has to write X, as one comparison or
+  /// group.
   template <class Write>
   void all_but(Write write) {
     open();
@@ -34,6 +38,7 @@ public:
     write();
     close();
   }
+  /// Calls write(), inside all_but() if `negated`.
   template <class Write>
   void negated_if(bool negated, Write write) {
     if (negated)
@@ -42,19 +47,19 @@ public:
       write();
   }
 
-  /// `name<value`
+  /// Writes a comparison such as `name<value`.
   void compare(std::string_view sign, lexeme value) {
     add(name_);
     add(lexeme::type::compare, sign);
     add(std::move(value));
   }
-  /// `name:value`
+  /// Writes `name:value`.
   void words(lexeme value) {
     add(name_);
     add(lexeme::type::colon);
     add(std::move(value));
   }
-  /// `has:name`
+  /// Writes `has:name`.
   void has() {
     add(lexeme::type::word, "has");
     add(lexeme::type::colon);
@@ -65,7 +70,8 @@ public:
     end_ = one.end > end_ ? one.end : end_;
     out_.push_back(std::move(one));
   }
-  /// Precondition: something was written.
+  /// Returns the lexemes, and makes the last one end at the offset `end`. Precondition: something was
+  /// written.
   std::vector<lexeme> take(std::uint32_t end) {
     out_.back().end = end;
     return std::move(out_);

@@ -10,8 +10,9 @@
 
 namespace troupe::search {
 
-/// Turns words into operators: && and || between any two items; and, or, & and | between conditions on
-/// fields; not, ! and ~ before one. The last lexeme must have type `end`.
+/// Changes the type of the words that are meant as operators: && and || between any two items, or anywhere
+/// `in_filter`; "and", "or", & and | between conditions on fields; "not", ! and ~ before such a condition.
+/// Precondition: the last lexeme has type `end`.
 void mark_connectives(std::vector<lexeme>& lexemes, bool in_filter);
 
 } // namespace troupe::search

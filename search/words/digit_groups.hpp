@@ -9,20 +9,23 @@
 
 namespace troupe::search {
 
-/// Shorter ones are rather prices and sizes, and longer ones lists.
+/// The bounds on the digits of such a number. Shorter ones are more likely prices or sizes, and longer ones
+/// lists.
 inline constexpr std::size_t grouped_digits_min = 6;
 inline constexpr std::size_t grouped_digits_max = 32;
 
 struct grouped_number {
-  std::size_t begin = 0; ///< bytes of the text
+  std::size_t begin = 0; ///< `begin` and `end` are byte offsets in the text
   std::size_t end = 0;
-  std::string digits;
+  std::string digits; ///< without the separators
 };
 
-/// The numbers of a text that have several groups. A space may also end a number, so "704.123.58 2" has two.
+/// Returns the numbers in a text that have several groups, and a count of digits within those bounds. A space
+/// may separate groups or end a number, so "704.123.58 2" yields both 704123582 and 70412358.
 std::vector<grouped_number> grouped_numbers(std::string_view text);
 
-/// The digits of a text that consists of several groups of them; else empty.
+/// Returns the digits of a text that consists only of several groups of digits, however many digits they are.
+/// Returns an empty text otherwise.
 std::string joined_digits(std::string_view text);
 
 } // namespace troupe::search

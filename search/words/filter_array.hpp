@@ -1,6 +1,7 @@
 #pragma once
 
-// A filter as a JSON array: all of its elements must match, and at least one of an array inside it.
+// Reads a filter that is written as a JSON array. All its elements must match. An element that is itself an
+// array matches if any of its own elements does.
 
 #include "search/words/query_lexer.hpp"
 
@@ -10,11 +11,14 @@
 
 namespace troupe::search {
 
-/// Whether a filter begins like a JSON array of strings, or like an object.
+/// Returns whether a filter begins like a JSON array of strings, or like an object. split_json_filter()
+/// refuses objects, with advice.
 bool is_json_filter(std::string_view filter);
 
-/// As split_filter(). Each element is split alone, so that no sign in it reaches into another one; its
-/// lexemes have the place of the whole element. Blank elements are left out. Precondition: `filter` is UTF-8.
+/// Splits such a filter into lexemes, as split_filter() does for a text; `of_search` is passed on to that and
+/// may be null. Each element is split alone, so that no quote or parenthesis in it reaches into another one.
+/// Its lexemes get the byte range of the whole element. Blank elements are left out. Precondition: `filter`
+/// is UTF-8.
 std::variant<std::vector<lexeme>, query_problem> split_json_filter(std::string_view filter,
                                                                    filter_usage* of_search);
 

@@ -6,10 +6,10 @@
 
 namespace troupe::search {
 
-/// "ICU 72.1, Unicode 15.0", of the library that is loaded.
+/// Returns the version of the loaded ICU library, such as "ICU 72.1, Unicode 15.0".
 std::string unicode_library_version();
 
-/// libstemmer tells no version, so this is a hash of its build ID and of the sizes of its segments.
+/// Returns a hash of libstemmer's build ID and of the sizes of its segments, because it reports no version.
 std::string stemmer_library_version();
 
 } // namespace troupe::search

@@ -11,42 +11,54 @@
 
 namespace troupe::search {
 
-/// Length of the white space or control character at `at` of a text in UTF-8; 0: there is none.
+/// Returns the length in bytes of the white space or control character at `at` of a text in UTF-8, or 0 if
+/// there is none.
 std::size_t space_at(std::string_view text, std::size_t at);
 
-/// The text must be UTF-8. A function that finds nothing does not move.
+/// A position in a text, which must be UTF-8 and outlive the scanner. The functions that read something
+/// advance past it. One that finds nothing does not move.
 class query_scanner {
 public:
   query_scanner(std::string_view text, std::size_t at) : text_(text), at_(at) {}
 
   std::uint32_t at() const { return static_cast<std::uint32_t>(at_); }
   std::string_view rest() const { return text_.substr(at_); }
-  /// Whether a condition may end here: before a space, a closing parenthesis, && or ||, or the end.
+  /// Returns whether a condition may end here: before a space, a closing parenthesis, && or ||, or at the
+  /// end.
   bool at_boundary() const;
+  /// Returns whether an opening quotation mark of any kind follows, whether or not it is closed.
   bool at_quote() const;
-  /// Returns whether there was any.
+  /// Skips white space and control characters, and returns whether there were any.
   bool skip_space();
 
-  /// The sign, after any space.
+  /// Skips any space and then `sign`. Returns false if that does not follow.
   bool take(std::string_view sign);
-  /// The whole word, after any space.
+  /// Skips any space and then the whole word, in exactly this letter case. Returns false if it does not
+  /// follow.
   bool take_capitals(std::string_view word);
+  /// Does the same, but ignores the case of ASCII letters.
   bool take_any_case(std::string_view word);
-  /// A comparison operator after any space, as troupe spells it: "!=" for "<>". Empty: there is none.
+  /// Reads a comparison operator after any space, and returns it as troupe spells it, such as "!=" for "<>".
+  /// Returns an empty text if there is none.
   std::string_view comparison();
 
-  /// A text in quotation marks of any kind. Only "double" ones never hold a number (lexeme::loose).
+  /// Reads a text in quotation marks of any kind, without skipping space. Returns nothing if none begins
+  /// here, or it is not closed. In single quotes or backticks it may also stand for a number (lexeme::loose).
   std::optional<lexeme> quoted();
-  /// The name of a field, with or without quotation marks.
+  /// Reads the name of a field, with or without quotation marks, without skipping space.
   std::optional<lexeme> name();
-  /// A value after any space. Without quotation marks it ends at a boundary, at one of `stops` (a dot stands
-  /// for two), at an opening parenthesis or a double quotation mark; only a time may have spaces.
+  /// Reads a value after any space. Without quotation marks it ends where at_boundary() holds, at an opening
+  /// parenthesis, at a double quotation mark, or at one of the characters in `stops`, where a dot stands for
+  /// "..". Only a time may then contain spaces.
   std::optional<lexeme> value(std::string_view stops = {});
 
 private:
+  /// Returns the offset at which the run of name characters from here ends.
   std::size_t name_end() const;
   bool take_word(std::string_view word, bool any_case);
+  /// Advances to the end of a value without quotation marks; see value().
   void skip_bare(std::string_view stops);
+  /// Returns a lexeme of type `word` for the text from `begin` to the current position.
   lexeme word_from(std::size_t begin) const;
 
   std::string_view text_;

@@ -13,22 +13,24 @@ struct word_list {
   std::string_view lines; ///< folded words in ascending order, each followed by a line feed
 
   bool contains(std::string_view word) const;
-  /// The first `most` words with this beginning.
+  /// Returns the first `most` words with this prefix, in ascending order.
   std::vector<std::string_view> beginning_with(std::string_view beginning, std::size_t most) const;
 };
 
-/// The `bare` lists have the further spellings without accents.
+/// The lists of one language. The `bare` ones have the additional spellings that result from dropping
+/// accents.
 struct language_lists {
   std::string_view language;
-  word_list words; ///< of at least four letters
+  word_list words; ///< the correct words of at least four letters
   word_list bare_words;
   word_list stop_words; ///< empty for English: see stop_words.hpp
   word_list bare_stop_words;
-  word_list variants; ///< a word, a space, and another correct spelling of it
+  word_list variants; ///< each line: a word, a space, and another correct spelling of it
 };
 
 std::span<const language_lists> all_language_lists();
-/// By the full name of a language. Its lists are empty if there are none.
+/// Returns the lists for the full name of a language, such as "german"; "porter" gets those of English. They
+/// are empty for a language that has none.
 language_lists lists_of_language(std::string_view language);
 
 struct html_entity {
@@ -36,7 +38,7 @@ struct html_entity {
   std::string_view text;
 };
 
-/// Ascending by name.
+/// Returns all named character references, in ascending order of name.
 std::span<const html_entity> html_entities();
 
 } // namespace troupe::search

@@ -1,6 +1,6 @@
-"""Keeps the latest figures of each benchmark in figures.json, and makes docs/reference/benchmarks.md from them.
+"""Keeps the latest figures of each benchmark in figures.json, and makes the pages that show them.
 
-The page has `<!-- figures GROUP... -->` and `<!-- end -->` around each table. Run this file to rewrite them all.
+A page has `<!-- figures GROUP... -->` and `<!-- end -->` around each table. Run this file to rewrite them all.
 """
 
 # mypy: allow-untyped-calls
@@ -25,6 +25,7 @@ import sections
 
 CHECKOUT = Path(__file__).resolve().parents[1]
 DATA, PAGE, CHART = "bench/figures.json", "docs/reference/benchmarks.md", "docs/reference/benchmarks.svg"
+FURTHER_PAGE = "bench/further-figures.md"
 BLOCK = re.compile(r"(<!-- (machine|figures [^>]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 # Their values are paths of one machine. The page names the peers' versions instead.
 LOCAL_OPTIONS = ("--etcd", "--valkey", "--meilisearch", "--programs", "--onnx", "--folder", "--beside",
@@ -153,17 +154,18 @@ def picture(text: str, groups: Groups) -> str:
 
 
 def rewrite(root: Path, changed: Groups) -> None:
-    """Replaces these groups, and makes page and chart again."""
-    text = (root / PAGE).read_text(encoding="utf-8")
-    if missing := changed.keys() - _on_page(text):
-        raise ValueError(f"no table of {PAGE} shows {', '.join(missing)}")
+    """Replaces these groups, and makes the pages and the chart again."""
+    texts = {name: (root / name).read_text(encoding="utf-8") for name in (PAGE, FURTHER_PAGE)}
+    if missing := changed.keys() - _on_page("".join(texts.values())):
+        raise ValueError(f"no table of {PAGE} or {FURTHER_PAGE} shows {', '.join(missing)}")
     groups = json.loads((root / DATA).read_text(encoding="utf-8")) | changed
     # One line for each row, and one for each run.
     entries = (f'"{name}": ' + re.sub(r'(?=\{"title":)', "\n  ", json.dumps(group, ensure_ascii=False))
                for name, group in groups.items())
     (root / DATA).write_text("{\n" + ",\n".join(entries).replace(" \n", "\n") + "\n}\n", encoding="utf-8")
-    (root / PAGE).write_text(page(text, groups), encoding="utf-8")
-    (root / CHART).write_text(picture(text, groups), encoding="utf-8")
+    for name, text in texts.items():
+        (root / name).write_text(page(text, groups), encoding="utf-8")
+    (root / CHART).write_text(picture(texts[PAGE], groups), encoding="utf-8")
 
 
 def command_line(program: str, words: Sequence[str]) -> str:
@@ -197,7 +199,7 @@ class Run:
         print(f"\n{table(rows)}\n", flush=True)
         if self._write:
             rewrite(CHECKOUT, {group: {**self._about, "peers": peers, "rows": [_stored(row) for row in rows]}})
-            print(f"written to {PAGE}", flush=True)
+            print(f"written to {DATA} and its page", flush=True)
 
     def publish_each(self, parts: dict[str, Callable[[], tuple[list[Row], list[str]]]]) -> int:
         """Each part returns rows and peers. One that fails does not cost the others. Returns the exit code."""

@@ -12,7 +12,7 @@ sys.path.insert(0, str(CHECKOUT / "bench"))
 
 import figures  # noqa: E402
 
-FILES = (figures.DATA, figures.PAGE, figures.CHART)
+FILES = (figures.DATA, figures.PAGE, figures.FURTHER_PAGE, figures.CHART)
 
 
 @pytest.fixture

@@ -1,4 +1,29 @@
-"""tests/nemesis: runs real nodes under real faults and checks the recorded history of their clients."""
+"""tests/nemesis: runs real nodes under real faults and checks the recorded history of their clients.
+
+Needs root. Each node has its own network namespace. The faults are:
+
+  kill, kill-leader, power-off   kill -9 of one node or all. The page cache survives; tests/durability drops unsynced
+                                 data
+  stop                           SIGSTOP for a few seconds
+  partition, isolated-leader, one-way
+                                 packets are silently lost, in both directions or one
+  slow-disk, full-disk           fdatasync takes 20 to 400 ms longer; a tmpfs of 192 MiB is filled
+  clock                          the wall clock jumps by 1 s to 10 min, either way
+  throttle, throttle-and-break   large values at 10 or 50 Mbit/s; the second also kills or pauses a node
+  rolling-restart, transfer, members
+                                 clean restarts; leadership transfer; a node is replaced
+
+Within a minute of each repair, writes must work and all nodes be up to date. Three clients each of HTTP, gRPC and C++
+record one history for tests/checkers; an undecided history fails too. Three gRPC watchers move from node to node.
+Their events must be equal, chain by their previous values, contain every acknowledged write and no refused one, and
+lead to the final state. Four processes compete for a lock while they are paused and killed, and guarded writes must
+follow their fencing tokens. Four clients of etcd's Lock service cancel calls or let them time out, and repeat them
+with the same lease at another node. While its lease lasts, a holder must be the only one and keep its key until it
+unlocks, and the revisions of Lock's answers must rise. With --access, clients are restricted users, and no node may
+refuse a new token or accept a revoked one.
+
+Exit codes: 0 fine, 1 anomaly, 2 cannot run here.
+"""
 
 import argparse
 import collections
@@ -33,8 +58,7 @@ PROGRAMS = ["bin/trouped", "tests/check_history", "tests/nemesis_client", "lib/l
 
 
 def parse(arguments):
-    parser = argparse.ArgumentParser(prog="tests/nemesis", description="Runs real nodes, each in its own network namespace, under faults; "
-                                     "checks what clients were told. Needs root. Exit codes: 0 fine, 1 anomaly, 2 cannot run here.")
+    parser = argparse.ArgumentParser(prog="tests/nemesis", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--minutes", type=float, default=1.0)
     parser.add_argument("--seed", type=int, default=None, help="chooses faults and operations, but not the timing")
     parser.add_argument("--faults", default=",".join(FAULTS), help="comma-separated; any of: " + ", ".join(FAULTS))

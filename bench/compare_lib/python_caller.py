@@ -3,6 +3,7 @@
 # mypy: allow-untyped-calls
 
 import argparse
+import importlib
 import itertools
 import random
 import sys
@@ -33,7 +34,7 @@ def _microseconds(call: Callable[[], object], seconds: float, cpu_times: list[fl
 def rows(options: argparse.Namespace) -> list[Row]:
     sys.path.append(str(CHECKOUT / "client" / "python"))
     import redis  # type: ignore[import]
-    import troupe  # type: ignore[import]
+    troupe = importlib.import_module("troupe")
 
     items = [(key_of(number), value_of(number)) for number in range(options.keys)]
     random.Random(1).shuffle(items)

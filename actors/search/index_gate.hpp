@@ -69,8 +69,8 @@ public:
   /// Opens a writer, which keeps all others out of these parts until end(). Call this from a change of them.
   reader add_writer(part_set parts);
   /// Calls `action` when nobody reads these parts and the earlier searches of them have run, which may be at
-  /// once. A saver between two turns does not count as reading. A change does not wait for one of other
-  /// parts.
+  /// once. Earlier searches of other parts begin first, unless they are held up themselves. A saver between
+  /// two turns does not count as reading. A change does not wait for one of other parts.
   void change(std::function<void()> action, changed_parts parts = part_set::all);
   /// Queues a change of all parts, like change(). But a slow search whose parts it spares stays open, and
   /// only pauses between two turns.

@@ -47,7 +47,9 @@ private:
   /// same answer. Returns false for an unknown caller.
   bool meets_no_vector(const routed_search& s, std::size_t number) const;
   /// Embeds the queries that have no vector, one after the other, and then queues the search. A query for a
-  /// built-in model first goes to a search worker, which finds its mistyped words.
+  /// built-in model first goes to a search worker, which finds its mistyped words. Before any other model
+  /// gets a query, the caller's permissions are checked again. If this node cannot run the model, the search
+  /// falls back to words or is refused.
   void embed_all(const search_ptr& s);
   /// Handles the model's answer: gives the vector of the first passage to this search and to later ones with
   /// the same query and model, and calls embed_all(). Calls without_model() if the model was unavailable.

@@ -27,6 +27,7 @@ std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool
 /// Returns warnings where the settings of the plan's collection defeat the search, such as a field whose
 /// words are not searched, or invalid points. Each names the collection, and is reported even if only one
 /// engine of a search gives it. Returns none outside of collections, and without a readable document.
+/// `found_nothing` adds warnings about fields that no value has. Any warning refuses a change by filter.
 std::vector<std::string> collection_warnings(const search_plan& p, bool found_nothing);
 /// Returns warnings for the status of a collection, about the settings that do not work on its readable
 /// values. A null `readable` allows all keys.

@@ -11,8 +11,8 @@
 
 namespace troupe::search {
 
-/// Returns whether a filter begins like a JSON array of strings, or like an object. split_json_filter()
-/// refuses objects, with advice.
+/// Returns whether a filter begins like a JSON array of strings, or like an object with a member.
+/// split_json_filter() refuses objects, with advice.
 bool is_json_filter(std::string_view filter);
 
 /// Splits such a filter into lexemes, as split_filter() does for a text; `of_search` is passed on to that and

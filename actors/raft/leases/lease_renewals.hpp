@@ -103,7 +103,8 @@ private:
   /// it will be submitted again. Ignores a renewal that is gone or counted already.
   void counted(std::uint64_t number, std::optional<index_t> index);
   /// Acts on the verdict of renewal_answers for a counted renewal: answers it, passes it to the storage
-  /// actor, submits it again as a member, or lets it wait for entries. `w` may be invalid afterwards.
+  /// actor, submits it again as a member, or lets it wait for entries. A renewal whose caller is no longer
+  /// authorised goes to the storage actor without a verdict, to be refused. `w` may be invalid afterwards.
   void try_to_answer(waiter& w);
   /// Tries again to answer the counted renewals whose awaited entry is applied, or that await a later turn.
   void answer_those_that_wait();

@@ -81,8 +81,8 @@ def lucene(all_texts: list[str], folder: Path) -> Iterator[Lucene]:
 
 
 @contextlib.contextmanager
-def node(all_texts: list[str], folder: Path, build: Path | None = None) -> Iterator[Searcher]:
-    with Troupe(folder, TEXT_INDEX, build, size=1) as system:
+def node(all_texts: list[str], folder: Path) -> Iterator[Searcher]:
+    with Troupe(folder, TEXT_INDEX, size=1) as system:
         system.put((f"t/{number:06}", text) for number, text in enumerate(all_texts))
         system.compact()
         wait_indexed(system.leader)
@@ -113,7 +113,4 @@ def rows(options: argparse.Namespace) -> list[Row]:
         found.append(row("a default search", time_of(ours, [body(words) for words in QUERIES]),
                          "`typos=false`", time_of(ours, [body(words, typos=False) for words in QUERIES])))
         absent = [body("qzxjv", syntax="query")] * 100
-        if not options.beside:
-            return [*found, Row("a word that no text has, CPU ms", time_of(ours, absent)())]
-        with node(all_texts[:1000], options.folder / "other", Path(options.beside)) as other:
-            return [*found, row("a word that no text has", time_of(ours, absent), "before", time_of(other, absent))]
+        return [*found, Row("a word that no text has, CPU ms", time_of(ours, absent)())]

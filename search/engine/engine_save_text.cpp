@@ -1,5 +1,6 @@
 // The text index of one engine as a part of a file, and its comparison with the key space after loading.
 
+#include "base/ascii.hpp"
 #include "base/checksum.hpp"
 #include "base/fingerprint.hpp"
 #include "command/limits.hpp"
@@ -32,7 +33,7 @@ constexpr std::uint32_t current_rules = 0x200;
 
 /// Whether the text has the hash of short_texts::hash_of_text() for digits, also as groups of them.
 bool is_only_digits(std::string_view text, analyzer& words) {
-  if (std::ranges::any_of(text, [](char c) { return (c | 0x20) >= 'a' && (c | 0x20) <= 'z'; })) return false;
+  if (std::ranges::any_of(text, ascii::is_letter)) return false;
   std::vector<token> tokens;
   words.analyze(text, tokens);
   return !grouped_numbers(text).empty() ||

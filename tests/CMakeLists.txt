@@ -1,6 +1,6 @@
 link_libraries(troupe::fault_disk)
 if(NOT TROUPE_DELIBERATE_BUGS)
-  add_subdirectory(instructions_lib) # comes before the rule below, so that it is linked as the server is
+  add_subdirectory(lib/instructions) # comes before the rule below, so that it is linked as the server is
 endif()
 
 # Of the copies of an inline function mold keeps the first. With the libraries in front that is the optimised one and
@@ -31,7 +31,7 @@ foreach(group base command raft storage search config checkers fuzzing)
   endif()
 endforeach()
 if(NOT TROUPE_PURE_ONLY)
-  foreach(group backups messages actors node net client durability process nemesis_lib)
+  foreach(group backups messages actors node net client durability process lib/nemesis)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${group}/CMakeLists.txt)
       add_subdirectory(${group})
     endif()

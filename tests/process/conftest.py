@@ -37,8 +37,8 @@ def make_cluster(tmp_path):
 @pytest.fixture
 def own_network():
     """For tests that add interfaces: Chromium fails its requests when those of its network namespace change."""
-    from kubernetes_lib.loopback import only_loopback
-    from nemesis_lib.network import CannotIsolate
+    from lib.kubernetes.loopback import only_loopback
+    from lib.nemesis.network import CannotIsolate
 
     with contextlib.ExitStack() as stack:
         try:

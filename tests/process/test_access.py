@@ -18,7 +18,7 @@ from troupe import DatabaseClient, Forbidden, Unauthenticated
 
 sys.path.append(str(CHECKOUT / "tests"))
 
-from reference_lib import regions, routes  # noqa: E402
+from lib.reference import regions, routes  # noqa: E402
 
 PASSWORD = "correct horse battery"
 

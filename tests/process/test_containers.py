@@ -15,8 +15,8 @@ from support.ports import free_port
 
 sys.path.insert(0, str(CHECKOUT / "tests"))
 
-from nemesis_lib import nodes as isolated  # noqa: E402
-from nemesis_lib.network import CannotIsolate, Network  # noqa: E402
+from lib.nemesis import nodes as isolated  # noqa: E402
+from lib.nemesis.network import CannotIsolate, Network  # noqa: E402
 
 AS_PROCESS_1 = ["unshare", "--pid", "--fork", "--kill-child"]
 

@@ -1,11 +1,11 @@
 """A few seeds of tests/crossing, and controls which show that its checks can fail."""
 
 import pytest
-from crossing_lib.main import STEPS
-from crossing_lib.nodes import Difference, Nodes
-from crossing_lib.reads import READS
-from crossing_lib.run import Run, play
-from crossing_lib.sequences import draw, shrink
+from lib.crossing.main import STEPS
+from lib.crossing.nodes import Difference, Nodes
+from lib.crossing.reads import READS
+from lib.crossing.run import Run, play
+from lib.crossing.sequences import draw, shrink
 from support.deadline import wait_until
 
 

@@ -11,12 +11,12 @@ from support.programs import CHECKOUT
 
 sys.path.insert(0, str(CHECKOUT / "tests"))
 
-from fresh_lib.main import script_of  # noqa: E402
-from package_lib import debian  # noqa: E402
+from lib.fresh.main import script_of  # noqa: E402
+from lib.package import debian  # noqa: E402
 
 README = (CHECKOUT / "README.md").read_text(encoding="utf-8")
 WORKING = {"deploy/quickstart": "", "tests/run": "", "apt-get": "", "curl": "echo hello", "etcdctl": "echo hello"}
-ISOLATE = "import sys; from package_lib import debian; debian.isolated(sys.argv[1:])"
+ISOLATE = "import sys; from lib.package import debian; debian.isolated(sys.argv[1:])"
 
 
 @pytest.mark.parametrize("part, changed, succeeds", [
@@ -50,7 +50,7 @@ def lent(tmp_path):
 
 
 def test_nothing_is_deleted_through_a_mount(lent, tmp_path):
-    remove = (f"import pathlib, sys; sys.path[0] = {str(CHECKOUT / 'tests')!r}; from package_lib import debian; "
+    remove = (f"import pathlib, sys; sys.path[0] = {str(CHECKOUT / 'tests')!r}; from lib.package import debian; "
               "debian.remove(pathlib.Path('system'))")
     script = 'cd "$0" && mount --bind lent system/cache && "$@" 2>said'
     assert debian.isolated(["sh", "-c", script, tmp_path, sys.executable, "-B", "-c", remove]) == 1

@@ -7,7 +7,7 @@ import pytest
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 
-from lint_lib import files, linters, tidy  # noqa: E402
+from lib.lint import files, linters, tidy  # noqa: E402
 
 
 def complaints(root, name, text):

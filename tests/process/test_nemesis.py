@@ -9,10 +9,10 @@ import pytest
 from support.cluster import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "tests"))
-from nemesis_lib import watches  # noqa: E402
-from nemesis_lib.etcd_lock_history import CANCELLED, TAKEN, TIMED_OUT, Call, EtcdLockHistory, EtcdTenure  # noqa: E402
-from nemesis_lib.lock_history import LockHistory, Tenure  # noqa: E402
-from nemesis_lib.records import Operation  # noqa: E402
+from lib.nemesis import watches  # noqa: E402
+from lib.nemesis.etcd_lock_history import CANCELLED, TAKEN, TIMED_OUT, Call, EtcdLockHistory, EtcdTenure  # noqa: E402
+from lib.nemesis.lock_history import LockHistory, Tenure  # noqa: E402
+from lib.nemesis.records import Operation  # noqa: E402
 
 
 def nemesis(folder, *arguments, timeout):

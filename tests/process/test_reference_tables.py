@@ -9,8 +9,8 @@ from support.programs import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "tests"))
 
-from reference_lib import commands, metrics, regions, sources  # noqa: E402
-from reference_lib.regions import Table  # noqa: E402
+from lib.reference import commands, metrics, regions, sources  # noqa: E402
+from lib.reference.regions import Table  # noqa: E402
 
 REFERENCE = CHECKOUT / "docs/reference"
 

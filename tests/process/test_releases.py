@@ -1,6 +1,6 @@
 """The data of earlier releases opens whole, and their requests get the same answers.
 
-`tests/compat --record RELEASE` has made the recordings in tests/compat_lib/releases.
+`tests/compat --record RELEASE` has made the recordings in tests/lib/compat/releases.
 """
 
 import copy
@@ -14,9 +14,9 @@ from support.programs import CHECKOUT
 
 sys.path.insert(0, str(CHECKOUT / "tests"))
 
-from compat_lib.answers import differences  # noqa: E402
-from compat_lib.recording import CORRECTIONS, OPENINGS, RELEASES, exchanges, opened, replay  # noqa: E402
-from compat_lib.suites import CORRECTED  # noqa: E402
+from lib.compat.answers import differences  # noqa: E402
+from lib.compat.recording import CORRECTIONS, OPENINGS, RELEASES, exchanges, opened, replay  # noqa: E402
+from lib.compat.suites import CORRECTED  # noqa: E402
 
 FIRST = RELEASES / "0.2.0"
 RECORDINGS = sorted(archive.parent for archive in RELEASES.rglob("data.tar.xz"))

@@ -1,4 +1,4 @@
-#include "tests/nemesis_lib/caf_transactions.hpp"
+#include "tests/lib/nemesis/caf_transactions.hpp"
 
 #include "command/query.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// The operations of tests/nemesis_lib/transactions.py, for the C++ client library.
+// The operations of tests/lib/nemesis/transactions.py, for the C++ client library.
 
 #include "command/outcome.hpp"
 #include "tests/checkers/history.hpp"

@@ -2,12 +2,12 @@
 // client library. Each line on standard input is an operation in the format of
 // tests/checkers/history_text.hpp; its outcome, times, revision and reads are ignored. The answer is the same
 // line with those and the sum of an increment filled in, or "error WHY". A line that begins with "lock" is a
-// step of a lock holder instead; tests/nemesis_lib/locks.py describes the steps.
+// step of a lock holder instead; tests/lib/nemesis/locks.py describes the steps.
 
 #include "client/client.hpp"
 #include "client/recipes.hpp"
 #include "tests/checkers/history_text.hpp"
-#include "tests/nemesis_lib/caf_transactions.hpp"
+#include "tests/lib/nemesis/caf_transactions.hpp"
 
 #include <charconv>
 #include <iostream>

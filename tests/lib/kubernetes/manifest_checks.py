@@ -10,7 +10,7 @@ import ssl
 import subprocess
 from typing import Any
 
-from nemesis_lib.network import Network
+from lib.nemesis.network import Network
 from support.certificates import certificates
 from support.programs import CHECKOUT
 

@@ -35,7 +35,7 @@ def parse(arguments):
     parser.add_argument("--pause-s", type=float, default=3.0, help="how long clients work after each step")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     options = parser.parse_args(arguments)
-    # Options that nemesis_lib.main.Run reads.
+    # Options that lib.nemesis.main.Run reads.
     options.nodes, options.clients, options.pause_ms, options.stale_reads, options.minutes, options.faults = 3, 6, 5.0, False, 0, []
     options.access = options.ignore_lost = False
     options.etcd_locks = False  # in 0.3.0, a Lock call that is given up may delete the key of its repetition

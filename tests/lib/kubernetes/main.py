@@ -26,7 +26,7 @@ import time
 from pathlib import Path
 from typing import Sequence
 
-from nemesis_lib.network import CannotIsolate
+from lib.nemesis.network import CannotIsolate
 from support import conda
 from support.cluster import Cluster
 from support.embedding_endpoint import Endpoint

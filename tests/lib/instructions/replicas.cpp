@@ -1,4 +1,4 @@
-#include "tests/instructions_lib/replicas.hpp"
+#include "tests/lib/instructions/replicas.hpp"
 
 #include "base/archive.hpp"
 #include "command/codec.hpp"

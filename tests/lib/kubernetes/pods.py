@@ -12,7 +12,7 @@ import signal
 import ssl
 from pathlib import Path
 
-from nemesis_lib.network import Network
+from lib.nemesis.network import Network
 from support.cluster import Process
 from support.programs import program
 

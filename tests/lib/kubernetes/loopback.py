@@ -5,7 +5,7 @@ import ctypes
 import os
 from typing import Iterator
 
-from nemesis_lib.network import CannotIsolate, run
+from lib.nemesis.network import CannotIsolate, run
 
 CLONE_NEWNET = 0x40000000
 

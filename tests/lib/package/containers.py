@@ -9,7 +9,7 @@ import shutil
 import subprocess
 
 import yaml
-from nemesis_lib.network import Network
+from lib.nemesis.network import Network
 from support.cluster import CHECKOUT
 
 from .machine import ENVIRONMENT, call, debian, process_1_of

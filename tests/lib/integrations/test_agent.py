@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from compat_lib.agent_data import DIRECTORY, HALVES
-from compat_lib.recording import OPENINGS, RELEASES, started
+from lib.compat.agent_data import DIRECTORY, HALVES
+from lib.compat.recording import OPENINGS, RELEASES, started
 from support.cluster import Cluster
 from support.programs import MODEL_DIR
 

@@ -4,8 +4,8 @@
 #include "raft/random.hpp"
 #include "search/engine/engine.hpp"
 #include "search/engine/workspace.hpp"
-#include "tests/instructions_lib/grpc_port.hpp"
-#include "tests/instructions_lib/replicas.hpp"
+#include "tests/lib/instructions/grpc_port.hpp"
+#include "tests/lib/instructions/replicas.hpp"
 #include "tests/net/grpc_frames.hpp"
 
 #include <gnu/libc-version.h>

@@ -8,7 +8,7 @@ import shlex
 import signal
 from typing import Any, Callable
 
-from nemesis_lib.network import Network
+from lib.nemesis.network import Network
 
 from .checking import Json, expect, until
 from .control_plane import ApiServer

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client } from "../../client/js/dist/esm/index.js";
+import { Client } from "../../../client/js/dist/esm/index.js";
 
 const COLLECTIONS_LEVEL = 11;
 const MODELS_LEVEL = 22;

@@ -6,8 +6,9 @@ import socket
 from pathlib import Path
 from typing import NamedTuple
 
-from support.cluster import Process, http_request
+from support.cluster import http_request
 from support.deadline import wait_until
+from support.launcher import Process
 from support.ports import free_port
 
 from . import http_load, redis_benchmark

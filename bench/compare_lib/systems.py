@@ -10,8 +10,9 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests" / "process"))
 
 from support.access import new_user, start_with_access_control
-from support.cluster import Cluster, Process, http_connection, http_request  # noqa: E402
+from support.cluster import Cluster, http_connection, http_request  # noqa: E402
 from support.deadline import wait_until  # noqa: E402
+from support.launcher import Process  # noqa: E402
 from support.ports import free_port  # noqa: E402
 
 VALUE_BYTES = 128

@@ -12,8 +12,9 @@ from typing import Any
 
 from against_lib import processor
 from compare_lib.systems import KeptConnection
-from support.cluster import Process, http_request  # type: ignore[import]
+from support.cluster import http_request  # type: ignore[import]
 from support.deadline import wait_until  # type: ignore[import]
+from support.launcher import Process  # type: ignore[import]
 from support.ports import free_port  # type: ignore[import]
 
 Json = dict[str, Any]

@@ -9,8 +9,9 @@ import subprocess
 
 import pytest
 from support.cli import INVALID, NO, OK, UNAVAILABLE, UNKNOWN, Cli, peers
-from support.cluster import CHECKOUT, Cluster, Process, http_request, program
+from support.cluster import CHECKOUT, Cluster, http_request, program
 from support.deadline import wait_until
+from support.launcher import Process
 from support.ports import free_port
 
 

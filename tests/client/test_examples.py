@@ -10,8 +10,9 @@ import subprocess
 
 import pytest
 from support.cli import peers
-from support.cluster import CHECKOUT, Cluster, Process, program
+from support.cluster import CHECKOUT, Cluster, program
 from support.deadline import wait_until
+from support.launcher import Process
 
 NO_GENERIC_NAMES = """
 #if __has_include(<base/ids.hpp>) || __has_include(<client/client.hpp>)

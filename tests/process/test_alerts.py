@@ -11,8 +11,9 @@ from urllib.parse import urlencode
 import pytest
 import yaml
 from support.certificates import certificates, https, tls
-from support.cluster import CHECKOUT, Cluster, Process, http_request
+from support.cluster import CHECKOUT, Cluster, http_request
 from support.deadline import wait_until
+from support.launcher import Process
 from support.ports import free_port
 
 ALERTS = CHECKOUT / "deploy" / "alerts.yml"

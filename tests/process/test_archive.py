@@ -12,9 +12,10 @@ import threading
 import pytest
 from support.archive import link_copy, within
 from support.certificates import certificates
-from support.cluster import Process, http_request
+from support.cluster import http_request
 from support.deadline import wait_until
 from support.embedding_endpoint import Endpoint
+from support.launcher import Process
 from support.ports import free_port
 from support.programs import program
 

@@ -9,8 +9,9 @@ import subprocess
 import sys
 
 import pytest
-from support.cluster import CHECKOUT, Cluster, Process, program
+from support.cluster import CHECKOUT, Cluster, program
 from support.deadline import wait_until
+from support.launcher import Process
 from support.ports import free_port
 
 sys.path.insert(0, str(CHECKOUT / "tests"))

@@ -6,8 +6,9 @@ import subprocess
 import pytest
 from support.certificates import certificates, tls
 from support.cli import INVALID, NO, UNAVAILABLE, Cli
-from support.cluster import Process, http_request, program
+from support.cluster import http_request, program
 from support.deadline import wait_until
+from support.launcher import Process
 from support.preload import slow_sync
 from test_start_lines import wait_ready
 

@@ -4,8 +4,8 @@ import re
 import subprocess
 
 from support.cli import Cli
-from support.cluster import Process
 from support.deadline import wait_until
+from support.launcher import Process
 from support.ports import free_port
 from support.programs import CHECKOUT, MODEL_DIR, program
 from test_start_lines import wait_ready

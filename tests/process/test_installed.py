@@ -6,8 +6,9 @@ import re
 import subprocess
 
 import pytest
-from support.cluster import CHECKOUT, Cluster, Process, http_request, program
+from support.cluster import CHECKOUT, Cluster, http_request, program
 from support.deadline import wait_until
+from support.launcher import Process
 from support.ports import free_port
 
 MODEL = CHECKOUT / "build" / "model" / "use-lite-en.troupe-model"

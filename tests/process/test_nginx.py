@@ -17,8 +17,9 @@ from urllib.parse import urlencode
 
 import pytest
 from support.access import new_user, start_with_access_control
-from support.cluster import CHECKOUT, Answer, Cluster, Process, http_request
+from support.cluster import CHECKOUT, Answer, Cluster, http_request
 from support.deadline import wait_until
+from support.launcher import Process
 from support.ports import free_port
 
 from troupe import DatabaseClient, InvalidRequest

@@ -7,8 +7,9 @@ import signal
 import subprocess
 
 import pytest
-from support.cluster import Process, http_request, program
+from support.cluster import http_request, program
 from support.deadline import wait_until
+from support.launcher import Process
 from test_start_lines import port_with_peer_port, ready, wait_ready
 
 WAY_OUT = re.compile(r"(?m)cluster: to (keep the data|start afresh).*, stop node (\w+) and run: (.*)\n")

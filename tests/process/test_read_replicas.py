@@ -4,7 +4,7 @@ import shutil
 import subprocess
 
 import pytest
-from support.cluster import Node, Process, program
+from support.cluster import Node, program
 from support.deadline import wait_until
 from support.ports import free_port
 from test_members import must, troupe
@@ -16,10 +16,8 @@ class Replica(Node):
     def start(self, more=""):
         file = self.cluster.folder / "replica.toml"
         file.write_text(self.config_path.read_text() + more)
-        self.process = Process([program("trouped"), f"--config={file}", "--read-replica", f"--node-id={self.id}",
-                                f"--port={self.http_port}", f"--peer-port={self.peer_port}",
-                                f"--data-dir={self.data_dir}"], self.log_path)
-        return self
+        return self.launch([program("trouped"), f"--config={file}", "--read-replica", f"--node-id={self.id}",
+                            f"--port={self.http_port}", f"--peer-port={self.peer_port}", f"--data-dir={self.data_dir}"])
 
 
 @pytest.fixture

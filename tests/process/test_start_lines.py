@@ -3,8 +3,9 @@
 import http.client
 
 import pytest
-from support.cluster import Process, http_request, program
+from support.cluster import http_request, program
 from support.deadline import wait_until
+from support.launcher import Process
 from support.ports import free_port, is_free
 
 

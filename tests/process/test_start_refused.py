@@ -8,7 +8,8 @@ import shutil
 import socket
 
 import pytest
-from support.cluster import Cluster, Process, program
+from support.cluster import Cluster, program
+from support.launcher import Process
 from support.ports import free_port
 
 

@@ -6,7 +6,7 @@ import uuid
 
 from support.access import new_user, start_with_access_control
 from support.cli import Cli, peers
-from support.cluster import Cluster, Node, Process, program
+from support.cluster import Cluster, Node, program
 from support.deadline import wait_until
 from support.embedding_endpoint import Endpoint
 from support.ports import free_port
@@ -38,10 +38,9 @@ def expect(check, got, wanted, where=""):
 
 class Replica(Node):
     def start(self):
-        self.process = Process([program("trouped"), f"--config={self.config_path}", "--read-replica",
-                                f"--node-id={self.id}", f"--port={self.http_port}", f"--peer-port={self.peer_port}",
-                                f"--data-dir={self.data_dir}"], self.log_path)
-        return self
+        return self.launch([program("trouped"), f"--config={self.config_path}", "--read-replica",
+                            f"--node-id={self.id}", f"--port={self.http_port}", f"--peer-port={self.peer_port}",
+                            f"--data-dir={self.data_dir}"])
 
 
 class Nodes(contextlib.ExitStack):

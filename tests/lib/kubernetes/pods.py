@@ -13,7 +13,7 @@ import ssl
 from pathlib import Path
 
 from lib.nemesis.network import Network
-from support.cluster import Process
+from support.launcher import Process
 from support.programs import program
 
 from .checking import Json, expect

@@ -8,7 +8,6 @@ from support.deadline import wait_until
 
 from .backends import HttpBackend
 from .large_values import LargeValues
-from .nodes import wait_stopped
 from .records import Operation, now
 
 PROGRESS_SECONDS = 60  # after all faults are removed, writes have to succeed again within this time
@@ -103,7 +102,7 @@ def stop(world):
     node = world.leader_or_any()
     led = world.cluster.leader_now() is node
     node.stop()
-    wait_stopped(node)
+    node.process.wait_halted(10)
     if led:
         world.measure("stop", node)
     world.hold()

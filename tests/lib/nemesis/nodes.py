@@ -3,15 +3,15 @@
 import http.client
 import json
 import mmap
-import os
 import pathlib
 import shutil
 import signal
 import struct
 import subprocess
 
-from support.cluster import CHECKOUT, Process, program, value_settings
+from support.cluster import CHECKOUT, program, value_settings
 from support.deadline import wait_until
+from support.launcher import Server, are_settled, cluster_file_text, leader_among, node_command, statuses_under_one_leader
 from support.preload import library
 
 SMALL_DISK = "192m"
@@ -34,26 +34,15 @@ def with_token(token, headers):
     return {**({"Authorization": f"Bearer {token}"} if token else {}), **(headers or {})}
 
 
-class NodeProcess(Process):
-    def __init__(self, arguments, log_path, environment):
-        self.arguments = arguments
-        self.log_path = log_path
-        with open(log_path, "ab") as log:
-            self.popen = subprocess.Popen(dies_with_us(arguments), stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                          env={**os.environ, **environment})
-
-
-class Node:
+class Node(Server):
     def __init__(self, cluster, name, small_disk):
+        super().__init__(name, cluster.folder / f"{name}.log")
         self.cluster = cluster
-        self.id = name
         self.host = cluster.network.address(name)
         self.folder = cluster.folder / name
         self.folder.mkdir()
         self.data_dir = self.folder / "disk" / "data"
-        self.log_path = cluster.folder / f"{name}.log"
         self.sync_path = self.folder / "slow-sync"
-        self.process = None
         self.stopped = False
         self.small_disk = small_disk
         self.program = program("trouped")
@@ -72,21 +61,12 @@ class Node:
         }
 
     def start(self, join=False):
-        assert not self.running(), f"{self.id} runs already"
-        arguments = [*self.cluster.network.entering(self.id), self.program, "--config", str(self.cluster.config_path),
-                     "--node", self.id, *(["--join"] if join else [])]
-        self.process = NodeProcess(arguments, self.log_path, self._environment)
+        command = [*node_command(self.program, self.cluster.config_path, self.id), *(["--join"] if join else [])]
+        self.launch(dies_with_us([*self.cluster.network.entering(self.id), *command]), self._environment)
         self.stopped = False
 
-    def running(self):
-        return self.process is not None and self.process.running()
-
-    def kill(self):
-        if self.process is not None:
-            self.process.kill()
-
     def terminate(self, timeout=15.0):
-        return self.process.terminate(timeout)
+        return super().terminate(timeout)
 
     def stop(self):
         self.process.popen.send_signal(signal.SIGSTOP)
@@ -177,17 +157,13 @@ class Cluster:
         self.config_path.write_text(self._config_text(), encoding="utf-8")
 
     def _config_text(self):
-        lines = ["[cluster]", 'name = "nemesis"', ""]
-        for node in self.nodes:
-            lines += ["[[node]]", f'id = "{node.id}"', f'peer = "{node.host}:{PEER_PORT}"',
-                      f'http = "{node.host}:{HTTP_PORT}"', f'data_dir = "{node.data_dir}"',
-                      *[f'etcd = "{node.host}:{ETCD_PORT}"'] * self.etcd, ""]
+        nodes = [{"id": node.id, "peer": f"{node.host}:{PEER_PORT}", "http": f"{node.host}:{HTTP_PORT}",
+                  "data_dir": str(node.data_dir), **({"etcd": f"{node.host}:{ETCD_PORT}"} if self.etcd else {})}
+                 for node in self.nodes]
         files = {"certificate": "{node}.pem", "key": "{node}-key.pem", "ca": "ca.pem"}
         tables = {"tls": {name: f"{self.certificates}/{file}" for name, file in files.items()}}
         tables.update({"storage": STORAGE | value_settings(), "limits": LIMITS} if self.settings is None else self.settings)
-        for table, values in tables.items():
-            lines += [f"[{table}]", *(f"{name} = {json.dumps(value)}" for name, value in values.items()), ""]
-        return "\n".join(lines)
+        return cluster_file_text("nemesis", nodes, tables)
 
     def start(self):
         for node in self.nodes:
@@ -196,8 +172,8 @@ class Cluster:
 
     def check_alive(self):
         for node in self.nodes:
-            if node.process is not None and not node.running():
-                raise AssertionError(f"{node.id} ended by itself with code {node.process.popen.returncode}; its log:\n{node.process.log()}")
+            if node.process is not None:
+                node.alive_or_fail()
 
     def peers(self):
         return [f"{node.host}:{PEER_PORT}" for node in self.nodes]
@@ -240,22 +216,14 @@ class Cluster:
         return wait_until(self.leader_now, timeout, "a leader")
 
     def leader_now(self):
-        statuses = [(node, node.status()) for node in self.nodes]
-        votes = [status.get("leader") for _, status in statuses if status]
-        for node, status in statuses:
-            if status and status["role"] == "leader" and votes.count(node.id) * 2 > len(self.nodes):
-                return node
-        return None
+        return leader_among(self.nodes)
 
     def wait_settled(self, timeout):
         """Waits until all nodes run, follow one leader and have applied the same entries."""
 
         def settled():
             self.check_alive()
-            statuses = [node.status() for node in self.nodes]
-            if not all(statuses) or len({status.get("leader") for status in statuses}) != 1 or not statuses[0].get("leader"):
-                return False
-            return {status["applied_index"] for status in statuses} == {max(status["commit_index"] for status in statuses)}
+            return are_settled(self.nodes)
 
         wait_until(settled, timeout, lambda: f"all nodes have applied the same log: {self.brief_status()}")
 
@@ -265,8 +233,8 @@ class Cluster:
 
         def caught_up():
             self.check_alive()
-            statuses = [node.status() for node in self.nodes]
-            if not all(statuses) or len({status.get("leader") for status in statuses}) != 1 or not statuses[0].get("leader"):
+            statuses = statuses_under_one_leader(self.nodes)
+            if not statuses:
                 return False
             if not wanted:
                 wanted.append(max(status["commit_index"] for status in statuses))
@@ -295,13 +263,3 @@ class Cluster:
 
 def brief(status):
     return status and {name: status.get(name) for name in ("role", "leader", "term", "commit_index", "applied_index")}
-
-
-def wait_stopped(node, timeout=10.0):
-    """Waits until every thread of the process is stopped."""
-
-    def all_stopped():
-        tasks = pathlib.Path(f"/proc/{node.process.pid}/task").iterdir()
-        return {(task / "stat").read_text().rpartition(")")[2].split()[0] for task in tasks} <= {"T"}
-
-    wait_until(all_stopped, timeout, f"{node.id} is stopped")

@@ -4,12 +4,11 @@ import http.client
 import json
 import os
 import pathlib
-import signal
-import subprocess
 import time
 from urllib.parse import quote
 
 from .deadline import wait_until
+from .launcher import Server, are_settled, cluster_file_text, leader_among, node_command
 from .ports import free_port
 from .programs import CHECKOUT, program
 
@@ -18,12 +17,6 @@ def value_settings():
     """For [storage]. With TEST_VALUE_CACHE=4KiB, the nodes of all tests keep their values on disk."""
     cache = os.environ.get("TEST_VALUE_CACHE")
     return {"values": "disk", "value_cache_bytes": cache} if cache else {}
-
-
-def toml_value(value):
-    if isinstance(value, dict):
-        return "{" + ", ".join(f"{json.dumps(name)} = {toml_value(inner)}" for name, inner in value.items()) + "}"
-    return json.dumps(value)  # JSON and TOML write strings, numbers and booleans in the same way
 
 
 class Answer:
@@ -57,81 +50,20 @@ def http_request(port, method, target, body=None, headers=None, timeout=10.0, tl
         connection.close()
 
 
-class Process:
-    """A process whose output goes to a file, with checks of how it ends."""
-
-    def __init__(self, arguments, log_path, environment=None, folder=None):
-        self.arguments = arguments
-        self.log_path = pathlib.Path(log_path)
-        with open(self.log_path, "ab") as log:
-            self.popen = subprocess.Popen(
-                arguments,
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-                cwd=folder,
-                env={**os.environ, **(environment or {})},
-            )
-
-    @property
-    def pid(self):
-        return self.popen.pid
-
-    def running(self):
-        return self.popen.poll() is None
-
-    def kill(self):
-        """kill -9; returns when the process is gone and its ports are closed."""
-        if self.running():
-            self.popen.kill()
-        self.popen.wait(timeout=30)
-
-    def halt(self):
-        """SIGSTOP. It reaches one thread, and the others run on until that one has had its turn."""
-        def stands_still():
-            threads = pathlib.Path(f"/proc/{self.pid}/task").glob("*/stat")
-            try:
-                return all(thread.read_text().rpartition(") ")[2].startswith("T") for thread in threads)
-            except (FileNotFoundError, ProcessLookupError):  # a thread has just ended
-                return False
-
-        os.kill(self.pid, signal.SIGSTOP)
-        wait_until(stands_still, 30, "all threads stand still")
-
-    def terminate(self, timeout=10.0):
-        """Sends SIGTERM and returns the exit code. AssertionError when the process takes longer than timeout seconds."""
-        if self.running():
-            self.popen.send_signal(signal.SIGTERM)
-        return self.wait(timeout)
-
-    def wait(self, timeout):
-        """The exit code of a process that is expected to end by itself."""
-        try:
-            return self.popen.wait(timeout=timeout)
-        except subprocess.TimeoutExpired:
-            raise AssertionError(f"pid {self.pid} did not end within {timeout} s; its log:\n{self.log()}") from None
-
-    def log(self, last_bytes=4000):
-        text = self.log_path.read_bytes()[-last_bytes:]
-        return text.decode("utf-8", "replace")
-
-
-class Node:
+class Node(Server):
     """One member of a cluster: it keeps its addresses and folder while its process is stopped and started."""
 
     def __init__(self, cluster, node_id, http_port, peer_port):
+        super().__init__(node_id, cluster.folder / f"{node_id}.log")
         self.cluster = cluster
-        self.id = node_id
         self.http_port = http_port
         self.peer_port = peer_port
         self.etcd_port = None  # of the gRPC port, if the cluster has `etcd=True`
         self.data_dir = cluster.folder / node_id
-        self.log_path = cluster.folder / f"{node_id}.log"
         self.config_path = cluster.config_path
         self.build = cluster.build  # build folder of the server that start() runs
         self.before = []  # a command that runs the server, with its arguments
         self.extra = []  # more flags for the server
-        self.process = None
 
     @property
     def address(self):
@@ -147,19 +79,8 @@ class Node:
         return f"127.0.0.1:{self.etcd_port}"
 
     def start(self, environment=None):
-        assert not self.running(), f"{self.id} runs already"
-        arguments = [*self.before, program("trouped", build=self.build), "--config", str(self.config_path), "--node", self.id, *self.extra]
-        self.process = Process(arguments, self.log_path, {**self.cluster.environment, **(environment or {})})
-        return self
-
-    def running(self):
-        return self.process is not None and self.process.running()
-
-    def kill(self):
-        self.process.kill()
-
-    def terminate(self, timeout=10.0):
-        return self.process.terminate(timeout)
+        command = node_command(program("trouped", build=self.build), self.config_path, self.id)
+        return self.launch([*self.before, *command, *self.extra], {**self.cluster.environment, **(environment or {})})
 
     def request(self, method, target, body=None, headers=None, timeout=10.0):
         """A header whose value is None is left out."""
@@ -199,11 +120,6 @@ class Node:
         status = self.status()
         return -1 if status is None else status["applied_index"]
 
-    def alive_or_fail(self):
-        """True; AssertionError with the node's log if it has ended."""
-        assert self.running(), f"{self.id} ended with code {self.process.popen.returncode}; its log:\n{self.process.log()}"
-        return True
-
 
 class Cluster:
     """A cluster in `folder`, not started yet. Use as a context manager so that no process outlives a test.
@@ -229,34 +145,21 @@ class Cluster:
         self.config_path.write_text(self._config_text(settings or {}), encoding="utf-8")
 
     def _config_text(self, settings):
-        lines = ["[cluster]", 'name = "test"', ""]
-        for node in self.nodes:
-            lines += [
-                "[[node]]",
-                f'id = "{node.id}"',
-                f'peer = "127.0.0.1:{node.peer_port}"',
-                f'http = "127.0.0.1:{node.http_port}"',
-                *([f'etcd = "{node.etcd_address}"'] if node.etcd_port else []),
-                f'data_dir = "{node.data_dir}"',
-                "",
-            ]
+        nodes = [{"id": node.id, "peer": f"127.0.0.1:{node.peer_port}", "http": f"127.0.0.1:{node.http_port}",
+                  **({"etcd": node.etcd_address} if node.etcd_port else {}), "data_dir": str(node.data_dir)}
+                 for node in self.nodes]
         chooses = self.build or "values" in settings.get("storage", {})
         if defaults := {**self.storage, **({} if chooses else value_settings())}:
             settings = {"storage": {}, **settings}
             settings["storage"] = {**defaults, **settings["storage"]}
-        for table, values in settings.items():
-            lines.append(f"[{table}]")
-            lines += [f"{name} = {toml_value(value)}" for name, value in values.items()]
-            lines.append("")
-        return "\n".join(lines)
+        return cluster_file_text("test", nodes, settings)
 
     def __enter__(self):
         return self
 
     def __exit__(self, *_):
         for node in self.nodes:
-            if node.process is not None:
-                node.kill()
+            node.kill()
 
     def start(self, timeout=30.0):
         """Starts all nodes and waits until every one is ready."""
@@ -286,12 +189,7 @@ class Cluster:
         return found
 
     def _leader_now(self):
-        statuses = [(node, node.status()) for node in self.running()]
-        votes = [status.get("leader") for _, status in statuses if status]
-        for node, status in statuses:
-            if status and status["role"] == "leader" and votes.count(node.id) * 2 > len(self.nodes):
-                return node
-        return None
+        return leader_among(self.nodes)
 
     def follower(self, timeout=20.0):
         leader = self.leader(timeout)
@@ -299,15 +197,7 @@ class Cluster:
 
     def wait_settled(self, timeout=60.0):
         """Waits until all nodes run, follow one leader and have applied everything that it has committed."""
-
-        def settled():
-            statuses = [node.status() for node in self.nodes]
-            if not all(statuses) or len({status.get("leader") for status in statuses}) != 1 or not statuses[0].get("leader"):
-                return False
-            applied = {status["applied_index"] for status in statuses}
-            return len(applied) == 1 and applied == {max(status["commit_index"] for status in statuses)}
-
-        wait_until(settled, timeout, "all nodes have applied the same log")
+        wait_until(lambda: are_settled(self.nodes), timeout, "all nodes have applied the same log")
 
     def wait_feature_level(self, level, timeout=20.0):
         """Waits until all nodes know that the cluster has this feature level, a moment after its start."""

@@ -3,9 +3,9 @@
 import pathlib
 import socket
 
-from .cluster import Process
 from .deadline import wait_until
 from .etcd_schema import etcd_program
+from .launcher import Process
 from .ports import free_port
 
 

@@ -12,8 +12,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests" / "process"
 from support.access import new_user, start_with_access_control
 from support.cluster import Cluster, http_connection, http_request  # noqa: E402
 from support.deadline import wait_until  # noqa: E402
-from support.launcher import Process  # noqa: E402
-from support.ports import free_port  # noqa: E402
+from support.etcd_server import EtcdCluster  # noqa: E402
 
 VALUE_BYTES = 128
 
@@ -141,35 +140,22 @@ class Troupe:
 
 class Etcd:
     name = "etcd"
+    flags = ("--logger", "zap", "--log-level", "error", "--quota-backend-bytes", str(8 << 30))
 
     def __init__(self, folder, program="etcd"):
-        self._program = str(program)
         self._folder = Path(folder)
         shutil.rmtree(self._folder, ignore_errors=True)
-        self._folder.mkdir(parents=True)
-        self._clients = [free_port() for _ in range(3)]
-        self._peers = [free_port() for _ in range(3)]
-        self._processes = []
+        self._cluster = EtcdCluster(self._folder, *self.flags, program=program, sync=True)
+        self._clients = [node.http_port for node in self._cluster.nodes]
 
     def __enter__(self):
         try:
-            self._start()
+            self._cluster.__enter__()
+            self.settle()
         except BaseException:
             self.__exit__()
             raise
         return self
-
-    def _start(self):
-        members = ",".join(f"e{i}=http://127.0.0.1:{port}" for i, port in enumerate(self._peers))
-        for i, (client, peer) in enumerate(zip(self._clients, self._peers)):
-            arguments = [self._program, "--name", f"e{i}", "--data-dir", str(self._folder / f"e{i}")]
-            arguments += ["--listen-client-urls", f"http://127.0.0.1:{client}"]
-            arguments += ["--advertise-client-urls", f"http://127.0.0.1:{client}"]
-            arguments += ["--listen-peer-urls", f"http://127.0.0.1:{peer}"]
-            arguments += ["--initial-advertise-peer-urls", f"http://127.0.0.1:{peer}", "--initial-cluster", members]
-            arguments += ["--logger", "zap", "--log-level", "error", "--quota-backend-bytes", str(8 << 30)]
-            self._processes.append(Process(arguments, self._folder / f"e{i}.log"))
-        self.settle()
 
     def settle(self):
         self.port = wait_until(self._leader_port, 30, "etcd has a leader")
@@ -185,8 +171,7 @@ class Etcd:
         return None
 
     def __exit__(self, *_):
-        for process in self._processes:
-            process.kill()
+        self._cluster.__exit__()
         shutil.rmtree(self._folder, ignore_errors=True)
 
     def compact(self):
@@ -197,7 +182,7 @@ class Etcd:
             KeptConnection(port).post("/v3/maintenance/defragment", {})
 
     def pids(self):
-        return [process.pid for process in self._processes]
+        return [node.process.pid for node in self._cluster.nodes]
 
     def resident(self):
         return [resident_bytes(pid) for pid in self.pids()]

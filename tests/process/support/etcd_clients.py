@@ -12,7 +12,8 @@ import threading
 import grpc
 
 from .cluster import http_request
-from .etcd_schema import etcd_program, methods, request_of
+from .etcd_schema import methods, request_of
+from .etcd_server import etcd_program
 
 # Our children exec at once. Without this, grpc stops its threads around each fork.
 os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"

@@ -6,20 +6,15 @@ A Go program carries each of its .proto files as a gzipped FileDescriptorProto.
 import functools
 import pathlib
 import re
-import shutil
 import zlib
 
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
 
+from .etcd_server import etcd_program
+
 GZIP_HEADER = bytes.fromhex("1f8b08000000000002ff")
 # Each after those that it imports.
 FILES = ("kv.proto", "auth.proto", "rpc.proto", "v3lock.proto", "v3election.proto")
-
-
-def etcd_program(name):
-    path = shutil.which(name)
-    assert path, f"{name} is missing: deploy/install-dependencies --tests installs it"
-    return path
 
 
 def _files_in(program):

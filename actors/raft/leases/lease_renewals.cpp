@@ -11,9 +11,7 @@ namespace troupe {
 
 void lease_renewals::accept(const request& r, const renew_leases_request& what,
                             const answer_sink_actor& caller) {
-  if (ctx_.cluster_level() < levels::expiry)
-    return ctx_.answers.refuse(caller, r.id,
-                               not_possible("the cluster's feature level does not support leases yet"));
+  if (auto why = refusal_by_level(ctx_, what)) return ctx_.answers.refuse(caller, r.id, *std::move(why));
   // A lease_query without ids would list all leases.
   if (what.ids.empty())
     return ctx_.answers.refuse(caller, r.id,

@@ -3,7 +3,6 @@
 #include "actors/raft/requests/model_checks.hpp"
 #include "actors/raft/requests/refusals.hpp"
 #include "base/utc_text.hpp"
-#include "command/codec.hpp"
 #include "storage/state/permissions.hpp"
 
 #include <algorithm>
@@ -26,10 +25,12 @@ bool needs_newest_table(const request& r) {
   return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
 }
 
-/// Below this feature level the request is refused.
-feature_level cluster_level_needed(const request& r) {
-  if (const auto* write = std::get_if<write_request>(&r.body)) return level_needed(write->command.view());
-  return std::holds_alternative<renew_leases_request>(r.body) ? levels::expiry : feature_level_first;
+/// Returns whether the request would be refused at the cluster's feature level as this node knows it.
+bool is_above_level(const raft_context& ctx, const request& r) {
+  if (const auto* write = std::get_if<write_request>(&r.body))
+    return refusal_by_level(ctx, write->command).has_value();
+  const auto* renewal = std::get_if<renew_leases_request>(&r.body);
+  return renewal != nullptr && refusal_by_level(ctx, *renewal);
 }
 
 refusal not_caught_up() {
@@ -122,7 +123,7 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
     deny(ctx_, r, caller, *std::move(why));
     return false;
   }
-  const bool above_level = cluster_level_needed(r) > ctx_.cluster_level();
+  const bool above_level = is_above_level(ctx_, r);
   // It must not wait: the front end has translated it for a level that the cluster may have left long ago.
   if (above_level && joins_) {
     ctx_.answers.refuse(caller, r.id, not_caught_up());

@@ -116,21 +116,15 @@ client_writes::client_writes(raft_context& ctx)
       costly_(ctx.options.write_work) {}
 
 void client_writes::accept(const request& r, const write_request& w, const answer_sink_actor& caller) {
-  // Judged by the level of the cluster, not of this node's version: every member applies the entry.
-  auto level = ctx_.cluster_level();
   auto command = with_model(ctx_, w.command);
-  if (level_needed(command.view()) > level)
-    return ctx_.answers.refuse(
-        caller, r.id,
-        not_possible("the cluster is at feature level " + std::to_string(level) +
-                     ", which does not support this command; troupe upgrade shows why"));
+  if (auto why = refusal_by_level(ctx_, command)) return ctx_.answers.refuse(caller, r.id, *std::move(why));
   if (auto why = why_access_stays_on(ctx_.options, w.command.view()))
     return ctx_.answers.refuse(caller, r.id, *std::move(why));
   pending_write p;
   p.caller = caller;
   p.id = r.id;
-  p.command = r.from.caller && level >= levels::access_control ? with_author(command.view(), r.from.caller)
-                                                               : std::move(command);
+  const bool has_author = r.from.caller && ctx_.cluster_level() >= levels::access_control;
+  p.command = has_author ? with_author(command.view(), r.from.caller) : std::move(command);
   const auto [work, computed_bytes] = costs_of(ctx_, w.command.view());
   p.computed_bytes = computed_bytes;
   p.warnings = w.warnings;

@@ -1,5 +1,6 @@
 #include "actors/raft/requests/refusals.hpp"
 
+#include "command/codec.hpp"
 #include "command/memory_text.hpp"
 
 #include <utility>
@@ -39,6 +40,18 @@ refusal read_not_confirmed(const raft_context& ctx) {
 
 refusal not_possible(std::string why) {
   return {refusal_kind::not_possible, 0, std::move(why)};
+}
+
+std::optional<refusal> refusal_by_level(const raft_context& ctx, const blob& command) {
+  const auto level = ctx.cluster_level();
+  if (level_needed(command.view()) <= level) return std::nullopt;
+  return not_possible("the cluster is at feature level " + std::to_string(level) +
+                      ", which does not support this command; troupe upgrade shows why");
+}
+
+std::optional<refusal> refusal_by_level(const raft_context& ctx, const renew_leases_request& /*renewal*/) {
+  if (ctx.cluster_level() >= levels::expiry) return std::nullopt;
+  return not_possible("the cluster's feature level does not support leases yet");
 }
 
 refusal refused_for(const raft_context& ctx, resource_limit reached) {

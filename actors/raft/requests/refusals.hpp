@@ -17,6 +17,11 @@ refusal no_leader_known(const raft_context& ctx);
 refusal read_not_confirmed(const raft_context& ctx);
 /// The state of the cluster does not allow it.
 refusal not_possible(std::string why);
+/// Returns a refusal if the cluster's feature level is too low for this encoded command. The level of this
+/// node's version does not count, because every member applies the entry.
+std::optional<refusal> refusal_by_level(const raft_context& ctx, const blob& command);
+/// Returns a refusal if the cluster's feature level has no leases.
+std::optional<refusal> refusal_by_level(const raft_context& ctx, const renew_leases_request& renewal);
 /// `resource_limit::none`: overloaded().
 refusal refused_for(const raft_context& ctx, resource_limit reached);
 

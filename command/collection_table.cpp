@@ -85,6 +85,20 @@ const collection* collection_table::of_key(std::string_view key) const {
   return key.starts_with(last->settings.prefix) ? last.get() : nullptr;
 }
 
+std::vector<const collection*> collection_table::overlapping(const key_ranges& keys) const {
+  std::vector<const collection*> found;
+  const auto all = rows();
+  for (const auto& [start, end] : keys.ranges()) {
+    // An earlier range may have reached the same collection.
+    if (const auto* around = of_key(start); around != nullptr && (found.empty() || found.back() != around))
+      found.push_back(around);
+    for (auto next = std::ranges::upper_bound(all, start, {}, prefix_of_row);
+         next != all.end() && (end.empty() || (*next)->settings.prefix < end); ++next)
+      found.push_back(next->get());
+  }
+  return found;
+}
+
 bool collection_table::embeds_like(const collection_table& other, std::string_view key) const {
   if (content_ == other.content_) return true;
   const auto* mine = of_key(key);

@@ -5,6 +5,7 @@
 #include "base/ids.hpp"
 #include "command/collection.hpp"
 #include "command/key_policy.hpp"
+#include "command/key_ranges.hpp"
 #include "command/outcome.hpp"
 
 #include <memory>
@@ -40,6 +41,8 @@ public:
   /// Null: there is none.
   const collection* named(std::string_view name) const;
   const collection* of_key(std::string_view key) const;
+  /// Returns the collections that have some of these keys, ascending by prefix.
+  std::vector<const collection*> overlapping(const key_ranges& keys) const;
   key_policy policy_of(std::string_view key) const { return policy_in(of_key(key)); }
 
   /// Whether a collection has a model of its own.

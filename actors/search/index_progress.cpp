@@ -28,8 +28,7 @@ revision_t index_progress::vectors_for(const search_request& request, const coll
       return one && keys.has_prefix(one->settings.prefix);
     };
     if (!std::ranges::all_of(readable.ranges(), is_in_collection)) count(nullptr);
-    for (const auto& row : collections.rows())
-      if (row->settings.prefix.starts_with(request.prefix)) count(row.get());
+    std::ranges::for_each(collections.overlapping(readable.with_prefix(request.prefix)), count);
   }
   for (const auto& other : request.further)
     least = std::min(least, vectors_for(other, collections, readable));

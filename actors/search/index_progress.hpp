@@ -18,7 +18,8 @@ struct index_progress {
   /// Returns the vector revision for the keys that a request searches, which is at least `vectors`. Only the
   /// models of those keys count, so that one model's outage holds up no other. Collections that the caller
   /// cannot read (`readable`) or that embed nothing, and collections' models whose vectors come from clients,
-  /// are left out.
+  /// are left out. Unlike search::model_for(), it counts collections without indexed values too, because the
+  /// search is still waiting for the index.
   revision_t vectors_for(const search_request& request, const collection_table& collections,
                          const key_ranges& readable) const;
 };

@@ -35,9 +35,8 @@ std::string gap_in(const catalog& from, const key_ranges::range& keys, workspace
   if (!scope.prefixes.empty() && !key_ranges{scope.prefixes}.covers(keys.start, keys.end))
     return "its [search] settings leave out some of these keys";
   const auto all = key_ranges::union_of({keys});
-  for (const auto& row : from.table().rows())
-    if (!row->settings.index && !all.with_prefix(row->settings.prefix).empty())
-      return "the collection " + row->name + " is not indexed";
+  for (const auto* one : from.table().overlapping(all))
+    if (!one->settings.index) return "the collection " + one->name + " is not indexed";
   std::optional<std::string_view> left_out;
   for (const auto* one : from.parts_with(all))
     if (const auto key = one->left_out.lower_bound(keys.start);
@@ -56,13 +55,11 @@ std::string gap_in(const catalog& from, const key_ranges::range& keys, workspace
 } // namespace
 
 bool is_settled_for(const catalog& from, const key_ranges& keys) {
-  const auto is_unbuilt = [&](const collection_table::row& wanted) {
-    return !keys.with_prefix(wanted->settings.prefix).empty() && !from.is_built(*wanted);
-  };
+  const auto is_unbuilt = [&](const collection* wanted) { return !from.is_built(*wanted); };
   const auto is_removed = [&](const auto& one) {
     return !keys.with_prefix(one.first).empty() && !from.is_wanted(one.first);
   };
-  return from.settled() || (std::ranges::none_of(from.table().rows(), is_unbuilt) &&
+  return from.settled() || (std::ranges::none_of(from.table().overlapping(keys), is_unbuilt) &&
                             std::ranges::none_of(from.parts(), is_removed));
 }
 

@@ -39,9 +39,9 @@ void warn_of_unsearched(search_result& found, const search_request& request, con
       return some.contains(key);
     }));
   };
-  for (const auto& row : table.rows())
-    if (const auto wrong = problem_with_collection(*row, request.mode != search_mode::text);
-        wrong && is_searched(keys.with_prefix(row->settings.prefix))) {
+  for (const auto* one : table.overlapping(keys))
+    if (const auto wrong = problem_with_collection(*one, request.mode != search_mode::text);
+        wrong && is_searched(keys.with_prefix(one->settings.prefix))) {
       found.warnings.push_back(part + wrong->detail);
       break;
     }
@@ -59,9 +59,8 @@ bool has_points_in(const collection_settings& settings, const std::string& field
 std::optional<search_result> problem_with_places(const search_request& request, const collection_table& table,
                                                  const key_ranges& keys) {
   const auto check = [&](const char* part, const std::string& field) -> std::optional<search_result> {
-    for (const auto& row : table.rows())
-      if (has_points_in(row->settings, field) && !keys.with_prefix(row->settings.prefix).empty())
-        return std::nullopt;
+    for (const auto* one : table.overlapping(keys))
+      if (has_points_in(one->settings, field)) return std::nullopt;
     return bad_search(part, "no searched collection has " + (field.empty() ? "a field" : quoted_key(field)) +
                                 " in its setting geo");
   };
@@ -190,29 +189,28 @@ void add_highlights(const catalog& from, const search_request& request, search_h
 bool lacks_values_for(const catalog& from, const search_request& request, const key_ranges& readable) {
   if (from.settled()) return false;
   const auto keys = keys_of(from, request, &readable);
-  if (request.matches_from) return keys && !is_settled_for(from, *keys);
+  if (!keys) return false;
+  if (request.matches_from) return !is_settled_for(from, *keys);
+  const auto searched = from.table().overlapping(*keys);
   // Without text search, the first rule or boost of a collection needs a new index.
-  const auto lacks_ranking = [&](const collection_table::row& wanted) {
+  const auto lacks_ranking = [&](const collection* wanted) {
     const auto& own = wanted->settings;
     const auto& had = from.part_around(own.prefix).index;
-    return own.embeds() && !(own.rules.empty() && own.boosts.empty()) && had && !had->indexes().text &&
-           !keys->with_prefix(own.prefix).empty();
+    return own.embeds() && !(own.rules.empty() && own.boosts.empty()) && had && !had->indexes().text;
   };
-  if (keys && !from.has_text() && std::ranges::any_of(from.table().rows(), lacks_ranking)) return true;
-  const auto lacks_points = [&](const collection_table::row& wanted) {
+  if (!from.has_text() && std::ranges::any_of(searched, lacks_ranking)) return true;
+  const auto lacks_points = [&](const collection* wanted) {
     const auto& own = wanted->settings;
     const auto& had = from.part_around(own.prefix).of;
-    return own.index && !own.geo.empty() && !keys->with_prefix(own.prefix).empty() &&
-           !(had && std::ranges::is_permutation(had->settings.geo, own.geo));
+    return own.index && !own.geo.empty() && !(had && std::ranges::is_permutation(had->settings.geo, own.geo));
   };
-  if (keys && (request.near || request.box) && std::ranges::any_of(from.table().rows(), lacks_points))
-    return true;
-  return keys && std::ranges::any_of(from.parts(), [&](const auto& one) {
-           const auto& had = one.second.of->settings;
-           if (had.index && (had.embed || !request.wait_vectors)) return false;
-           return !(from.is_wanted(one.first) && from.is_built(*from.table().of_key(one.first))) &&
-                  !keys->with_prefix(one.first).empty();
-         });
+  if ((request.near || request.box) && std::ranges::any_of(searched, lacks_points)) return true;
+  return std::ranges::any_of(from.parts(), [&](const auto& one) {
+    const auto& had = one.second.of->settings;
+    if (had.index && (had.embed || !request.wait_vectors)) return false;
+    return !(from.is_wanted(one.first) && from.is_built(*from.table().of_key(one.first))) &&
+           !keys->with_prefix(one.first).empty();
+  });
 }
 
 } // namespace troupe::search

@@ -43,10 +43,12 @@ void query_embedding::begin(const search_ptr& s) {
 }
 
 bool query_embedding::refuse_if_model_changed(const running_search& s) const {
-  if (std::ranges::all_of(s.embedded_by,
-                          [&](auto& one) { return *model_for(s.asked, one.first).model == one.second; }) &&
-      std::ranges::all_of(s.placeholders, [&](auto number) { return meets_no_vector(s.asked, number); }))
-    return false;
+  const auto still_fits = [&](const auto& embedded) {
+    const auto& [number, model] = embedded;
+    const auto choice = model_for(s.asked, number);
+    return *choice.model == model && (choice.meets_no_vector || !s.placeholders.contains(number));
+  };
+  if (std::ranges::all_of(s.embedded_by, still_fits)) return false;
   answers_.refuse_overload(s.asked, "the embedding model has just changed", 1'000);
   return true;
 }
@@ -54,12 +56,10 @@ bool query_embedding::refuse_if_model_changed(const running_search& s) const {
 search::model_choice query_embedding::model_for(const routed_search& s, std::size_t number) const {
   const key_ranges none;
   const auto* rights = access_.rights_of(s.caller);
-  return search::model_for(context_.index(), search_at(s.request, number), rights ? &rights->read : &none);
-}
-
-bool query_embedding::meets_no_vector(const routed_search& s, std::size_t number) const {
-  const auto* rights = access_.rights_of(s.caller);
-  return rights && search::meets_no_vector(context_.index(), search_at(s.request, number), &rights->read);
+  auto choice =
+      search::model_for(context_.index(), search_at(s.request, number), rights ? &rights->read : &none);
+  if (rights == nullptr) choice.meets_no_vector = false;
+  return choice;
 }
 
 std::optional<search_result> query_embedding::choose_model(running_search& s, std::size_t number) const {
@@ -93,7 +93,7 @@ std::optional<search_result> query_embedding::choose_model(running_search& s, st
     return bad_search("vector",
                       "the vectors of these keys come from clients: pass the query vector as \"vector\"");
   s.embedded_by[number] = model;
-  if (meets_no_vector(s.asked, number)) {
+  if (choice.meets_no_vector) {
     // Every vector gives the same answer, so the model need not see the query.
     request.vector.assign(model.dimension, 1);
     s.placeholders.insert(number);

@@ -39,13 +39,11 @@ public:
 private:
   /// Records in `s` the model that has to embed one query, if any, and resolves `min_similarity=auto`.
   /// Switches the search to words if it browses or has waited for vectors in vain. Gives it a placeholder
-  /// vector if meets_no_vector(). Returns a failure if this node cannot answer it, and otherwise nothing.
+  /// vector if it meets no other. Returns a failure if this node cannot answer it, and otherwise nothing.
   std::optional<search_result> choose_model(running_search& s, std::size_t number) const;
-  /// Returns the model of the keys that the search reads with the caller's present permissions.
+  /// Returns the model of the keys that the search reads with the caller's present permissions. An unknown
+  /// caller may read no keys, and gets no placeholder vector.
   search::model_choice model_for(const routed_search& s, std::size_t number) const;
-  /// Returns whether the search would compare its query vector with no other, so that any vector gives the
-  /// same answer. Returns false for an unknown caller.
-  bool meets_no_vector(const routed_search& s, std::size_t number) const;
   /// Embeds the queries that have no vector, one after the other, and then queues the search. A query for a
   /// built-in model first goes to a search worker, which finds its mistyped words. Before any other model
   /// gets a query, the caller's permissions are checked again. If this node cannot run the model, the search

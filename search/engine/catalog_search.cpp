@@ -89,8 +89,8 @@ search_result search_in(const catalog& from, const search_request& request, cons
     return owner && (!readable || readable->contains(key)) && owner->revision_of(key);
   };
   const auto* named = from.table().named(request.collection);
-  const bool lacks_vectors = request.mode != search_mode::text &&
-                             !from.table().embeds(named ? named->settings.prefix : request.prefix);
+  const bool lacks_vectors =
+      request.mode != search_mode::text && is_within_collection_without_vectors(from.table(), request);
   // A list with stray blanks or quotes would look like one without hits.
   const auto with_warning = [&](search_result found) {
     if (const auto& listed = request.keys; listed && !listed->empty() && found.code == search_outcome::ok &&

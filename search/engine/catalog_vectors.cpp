@@ -23,12 +23,9 @@ result<doc_id> liked(const catalog& from, const std::string& key, const key_rang
                                     (may_come ? "; if it is new, use vectors=wait" : "")};
 }
 
-} // namespace
-
-model_choice model_for(const catalog& from, const search_request& request, const key_ranges* readable) {
-  if (!from.table().has_models() || request.mode == search_mode::text) return {&from.cluster_model()};
-  const auto keys = keys_of(from, request, readable);
-  if (!keys) return {&from.cluster_model(), unknown_collection(request)};
+/// Chooses among the models of the collections that have some of the `keys` of the search.
+model_choice model_among(const catalog& from, const search_request& request, const key_ranges& keys,
+                         const key_ranges* readable) {
   if (request.like)
     if (const auto d = liked(from, *request.like, readable); !d)
       return {&from.cluster_model(), bad_search("like", d.error().detail)};
@@ -36,8 +33,8 @@ model_choice model_for(const catalog& from, const search_request& request, const
   std::set<const catalog_part*> listed;
   if (request.keys)
     for (const auto& key : *request.keys)
-      if (keys->contains(key)) listed.insert(&from.owner_of(key));
-  const auto parts = select_parts(from, *keys);
+      if (keys.contains(key)) listed.insert(&from.owner_of(key));
+  const auto parts = select_parts(from, keys);
   const auto is_listed = [&](const selected_part& one) { return listed.contains(one.in); };
   const bool narrows = std::ranges::any_of(parts, is_listed);
   for (const auto& one : parts)
@@ -45,14 +42,14 @@ model_choice model_for(const catalog& from, const search_request& request, const
   const bool finds_nothing = searched.empty();
   if (finds_nothing) {
     // If the caller can only search collections, its query is for their model even while they are empty.
-    auto outside = *keys;
+    auto outside = keys;
     for (const auto& [prefix, one] : from.parts()) {
       if (outside.with_prefix(prefix).empty()) continue;
       if (takes_query(from, one, request)) searched.push_back(one.of.get());
       if (readable && !readable->all()) outside = outside.without_prefix(prefix);
     }
     if (searched.empty() || !outside.empty())
-      searched = {keys->empty() && request.collection.empty() ? nullptr : part_for(from, request).of.get()};
+      searched = {keys.empty() && request.collection.empty() ? nullptr : part_for(from, request).of.get()};
   }
   auto choice =
       choose_model(request, searched, from.cluster_model(),
@@ -64,14 +61,31 @@ model_choice model_for(const catalog& from, const search_request& request, const
   return choice;
 }
 
-bool meets_no_vector(const catalog& from, const search_request& request, const key_ranges* readable) {
-  if (request.collection.empty() && from.table().embeds(request.prefix)) return false;
+/// Returns whether an engine may have vectors of these keys. Until a rebuild ends, the former engine has them
+/// even if their collection no longer wants any.
+bool may_have_vectors(const catalog& from, const key_ranges& keys) {
+  return std::ranges::any_of(select_parts(from, keys), [](const selected_part& one) {
+    return policy_in(one.in->of.get()).has_vectors();
+  });
+}
+
+} // namespace
+
+bool is_within_collection_without_vectors(const collection_table& table, const search_request& request) {
+  const auto* named = table.named(request.collection);
+  return !table.embeds(named != nullptr ? named->settings.prefix : request.prefix);
+}
+
+model_choice model_for(const catalog& from, const search_request& request, const key_ranges* readable) {
+  model_choice choice{&from.cluster_model()};
+  if (request.mode == search_mode::text) return choice;
   const auto keys = keys_of(from, request, readable);
-  if (!keys) return true;
-  // Until a rebuild ends, the old index has the vectors.
-  const auto has_vectors = [](const selected_part& one) { return policy_in(one.in->of.get()).has_vectors(); };
-  return !keys->empty() && !from.table().embeds(keys->ranges().front().start) &&
-         std::ranges::none_of(select_parts(from, *keys), has_vectors);
+  if (from.table().has_models())
+    choice = keys ? model_among(from, request, *keys, readable)
+                  : model_choice{choice.model, unknown_collection(request)};
+  choice.meets_no_vector = !keys || (is_within_collection_without_vectors(from.table(), request) &&
+                                     !keys->empty() && !may_have_vectors(from, *keys));
+  return choice;
 }
 
 bool changes_model_for(const catalog& from, const search_request& request, const key_ranges& readable) {

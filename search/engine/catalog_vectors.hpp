@@ -12,9 +12,8 @@ namespace troupe::search {
 /// collection has its own. The result is valid until the catalog changes. Precondition: changes_model_for()
 /// is false.
 model_choice model_for(const catalog& from, const search_request& request, const key_ranges* readable);
-/// Returns whether the search has no vector to compare with, so that its query need not be embedded: it stays
-/// within a readable collection without vectors, or names an unknown collection.
-bool meets_no_vector(const catalog& from, const search_request& request, const key_ranges* readable);
+/// Returns whether the collection or the prefix of the request confines it to a collection without vectors.
+bool is_within_collection_without_vectors(const collection_table& table, const search_request& request);
 /// Returns whether the search has to wait for a rebuild, because it needs vectors or passages of keys whose
 /// engine still has their former model or embedded fields.
 bool changes_model_for(const catalog& from, const search_request& request, const key_ranges& readable);

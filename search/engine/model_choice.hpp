@@ -17,6 +17,9 @@ struct model_choice {
   const embedding_model* model = nullptr;    ///< points to the model of a collection or of the cluster
   std::optional<search_result> refusal = {}; ///< set if the search has to be refused
   std::string warning = {}; ///< names a collection whose vectors are not searched; may be empty
+  /// The search has no vector to compare with, so that its query need not be embedded: it stays within a
+  /// readable collection without vectors, or names an unknown collection. Only model_for() sets it.
+  bool meets_no_vector = false;
 };
 
 /// Chooses the one model among the searched collections that fits the query: for a text, one that the nodes

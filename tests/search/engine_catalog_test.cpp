@@ -410,13 +410,13 @@ TEST(catalog, a_search_may_meet_vectors_until_a_rebuild_has_dropped_them) {
   auto asked = semantic_ask_of({});
   asked.prefix = "b/";
   s.change("b", {{.prefix = "b/", .embed = false}});
-  EXPECT_FALSE(meets_no_vector(s.index, asked, nullptr));
+  EXPECT_FALSE(model_for(s.index, asked, nullptr).meets_no_vector);
   s.settle();
-  EXPECT_TRUE(meets_no_vector(s.index, asked, nullptr));
+  EXPECT_TRUE(model_for(s.index, asked, nullptr).meets_no_vector);
   const key_ranges others{{"c"}};
-  EXPECT_FALSE(meets_no_vector(s.index, asked, &others));
+  EXPECT_FALSE(model_for(s.index, asked, &others).meets_no_vector);
   s.change("b", {{"b/"}});
-  EXPECT_FALSE(meets_no_vector(s.index, asked, nullptr));
+  EXPECT_FALSE(model_for(s.index, asked, nullptr).meets_no_vector);
 }
 
 TEST(catalog, the_graphs_of_collections_are_saved_and_adopted) {

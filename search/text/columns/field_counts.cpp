@@ -36,6 +36,18 @@ json_number number_of_key(counted_key key) {
   return number;
 }
 
+/// Returns a vector of `count` equal numbers. Many megabytes take a while, so it can be interrupted.
+std::vector<std::uint32_t> filled(std::size_t count, std::uint32_t value, const pace& pacing) {
+  constexpr std::size_t step = 1'024;
+  std::vector<std::uint32_t> all;
+  all.reserve(count);
+  while (all.size() < count) {
+    pacing.spend(2 * step);
+    all.resize(std::min(count, all.size() + step), value);
+  }
+  return all;
+}
+
 /// Numbers keys from 0 in the order in which they come. A table of its own, with linear probing, because its
 /// lookup is the inner loop of a facet, and because it can be interrupted while it grows.
 class key_numbers {
@@ -56,7 +68,7 @@ public:
 
 private:
   static constexpr std::uint32_t unused = UINT32_MAX;
-  static constexpr std::size_t step = 1'024;
+  static constexpr std::size_t cells_min = 1'024;
 
   std::uint32_t& cell_of(counted_key key) {
     auto hash = (key.bits ^ seed_) * 0x9E3779B97F4A7C15U;
@@ -67,13 +79,8 @@ private:
   }
 
   void grow() {
-    const auto cells = std::max(step, cells_.size() * 4);
-    cells_.clear();
-    cells_.reserve(cells);
-    while (cells_.size() < cells) {
-      pacing_.spend(3 * step);
-      cells_.resize(cells_.size() + step, unused);
-    }
+    const auto cells = std::max(cells_min, cells_.size() * 4);
+    cells_ = filled(cells, unused, pacing_);
     auto old = std::exchange(keys_, {});
     keys_.reserve(cells / 2 + 1);
     for (const auto key : old) {
@@ -106,18 +113,6 @@ std::uint32_t small_number(json_number /*large*/, std::uint32_t end) {
   return end;
 }
 
-/// Returns a vector of zeros. Many megabytes take a while, so it can be interrupted.
-std::vector<std::uint32_t> zeros(std::size_t count, const pace& pacing) {
-  constexpr std::size_t step = 16'384;
-  std::vector<std::uint32_t> all;
-  all.reserve(count);
-  while (all.size() < count) {
-    pacing.spend(step);
-    all.resize(std::min(count, all.size() + step));
-  }
-  return all;
-}
-
 /// Calls use(key, count) for each different value.
 template <class T, class Use>
 void count_values(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
@@ -134,7 +129,7 @@ void count_values(const column_of<T>& column, const slot_table& table, pace paci
     each_among(column, table, pacing, among, 30, [&](slot_t, T v) { ++counts[number_of(v)]; });
   } else {
     // Most facets have few values. A bit tells whether a group has had one of the first 32.
-    auto seen = zeros(groups->count() + 1, pacing);
+    auto seen = filled(groups->count() + 1, 0, pacing);
     key_numbers further_pairs{pacing};
     each_among(column, table, pacing, among, 100, [&](slot_t s, T v) {
       const auto number = number_of(v);
@@ -188,14 +183,14 @@ private:
 
 slot_groups::slot_groups(const inverted_index& index, pace pacing, std::string_view field,
                          const slot_set& among)
-    : groups_(zeros(index.slots().end(), pacing)) {
+    : groups_(filled(index.slots().end(), 0, pacing)) {
   const auto& table = index.slots();
   const auto members = static_cast<std::uint32_t>(among.count());
   auto without_value = members;
   const auto group = [&]<class T>(const column_of<T>& column) {
     if (column.slots.empty()) return;
     // Ids and the numbers of keywords are mostly small, and an array is many times faster than a hash table.
-    auto by_value = zeros(members, pacing);
+    auto by_value = filled(members, 0, pacing);
     key_numbers other_values{pacing};
     each_among(column, table, pacing, among, 50, [&](slot_t s, T v) {
       if (groups_[s] != 0) return;

@@ -15,6 +15,14 @@ double sum_of_bounds(const std::vector<cursor_ptr>& cursors) {
   return sum;
 }
 
+template <class Cursors>
+std::uint64_t sum_of_insertion_costs(const Cursors& cursors) {
+  std::uint64_t sum = 0;
+  for (const auto& c : cursors)
+    sum += c->insertion_cost();
+  return sum;
+}
+
 class conjunction_cursor final : public match_cursor {
 public:
   conjunction_cursor(std::vector<cursor_ptr> wanted, std::vector<cursor_ptr> unwanted,
@@ -66,12 +74,7 @@ public:
     into.unite(all);
     return true;
   }
-  std::uint64_t insertion_cost() const override {
-    std::uint64_t sum = 0;
-    for (auto* c : walked_)
-      sum += c->insertion_cost();
-    return sum;
-  }
+  std::uint64_t insertion_cost() const override { return sum_of_insertion_costs(walked_); }
   double bound_of_all() const override { return sum_of_bounds(wanted_); }
 
   void add_score(double& sum) override {
@@ -182,12 +185,7 @@ public:
   bool insert_all(slot_set& into) const override {
     return std::ranges::all_of(children_, [&](auto& c) { return c->insert_all(into); });
   }
-  std::uint64_t insertion_cost() const override {
-    std::uint64_t sum = 0;
-    for (auto& c : children_)
-      sum += c->insertion_cost();
-    return sum;
-  }
+  std::uint64_t insertion_cost() const override { return sum_of_insertion_costs(children_); }
 
 protected:
   void update_slot() {

@@ -1,5 +1,6 @@
 #include "search/text/matching/query_plan.hpp"
 
+#include "base/assert.hpp"
 #include "search/text/matching/match_finder.hpp"
 #include "search/text/matching/phrase_parts.hpp"
 #include "search/text/matching/whole_matches.hpp"
@@ -277,7 +278,8 @@ private:
       return matches;
     }
     slot_set set(index_.slots().end());
-    matches->insert_all(set);
+    const bool is_inserted = matches->insert_all(set);
+    TROUPE_ASSERT(is_inserted, "listed matches and their unions can be inserted into a set");
     set.keep_live(index_.slots());
     return set_matches(std::move(set));
   }

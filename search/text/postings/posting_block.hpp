@@ -117,6 +117,11 @@ struct block_bounds {
   void add(std::uint32_t count, std::uint32_t length);
 };
 
+/// Returns how many bytes `count` integers of so many bits take.
+inline std::size_t packed_bytes(std::size_t count, unsigned bits) {
+  return (count * bits + 7) / 8;
+}
+
 /// Returns one of a sequence of integers of so many bits. It reads eight bytes.
 inline std::uint32_t packed_integer(const std::uint8_t* all, std::size_t number, unsigned bits) {
   std::uint64_t word = 0;
@@ -159,7 +164,7 @@ public:
   bool has_all_places() const;
 
 private:
-  const std::uint8_t* packed_counts() const { return bytes_.get() + (size_ * slot_bits_ + 7) / 8; }
+  const std::uint8_t* packed_counts() const { return bytes_.get() + packed_bytes(size_, slot_bits_); }
 
   std::unique_ptr<std::uint8_t[]> bytes_;
   slot_t first_ = 0; ///< stored slot number

@@ -20,7 +20,7 @@ public:
   /// The documents with these keys, as they are now. Valid until the next call, or a change of the index. The
   /// other arguments must be the same in all calls.
   const index_view& of(const key_ranges& keys, const corpus& docs, const inverted_index& index, pace pacing,
-                       term_unions& unions);
+                       posting_caches& caches);
   std::uint64_t memory_bytes() const;
 
 private:

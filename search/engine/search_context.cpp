@@ -20,9 +20,9 @@ search_context::search_context(const engine_indexes& in, const search_request& a
   caches = &space.caches_of(index.cache_owner, index.settings.text->words);
   inverted_ = &index.text->inverted();
   if (readable)
-    readable_view_ = &caches->views.of(*readable, index.docs, inverted(), pacing, caches->unions);
+    readable_view_ = &caches->views.of(*readable, index.docs, inverted(), pacing, caches->postings);
   else
-    whole_view_.emplace(inverted(), pacing, &caches->unions);
+    whole_view_.emplace(inverted(), pacing, &caches->postings);
 }
 
 std::variant<query_node, query_problem> search_context::read_query() const {

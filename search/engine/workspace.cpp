@@ -19,7 +19,7 @@ std::uint64_t workspace::trim(std::uint64_t bytes_max) {
   std::erase_if(caches_, [](const auto& one) { return one.first.expired(); });
   std::uint64_t bytes = walk_.memory_bytes();
   for (const auto& one : caches_)
-    bytes += sizeof one + one.second.unions.memory_bytes() + one.second.views.memory_bytes();
+    bytes += sizeof one + one.second.postings.memory_bytes() + one.second.views.memory_bytes();
   for (const auto& one : analyzers_)
     bytes += one.second.memory_bytes();
   if (bytes <= bytes_max) return bytes;

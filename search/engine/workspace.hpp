@@ -34,7 +34,7 @@ public:
   /// What is cached for one text index. The caches catch up with its changes when they are used.
   struct caches {
     analyzer* words = nullptr;
-    term_unions unions;
+    posting_caches postings;
     readable_views views;
     std::optional<marked_query> last_marked;
     /// Identifies the sample of vectors from which `auto_floor` was estimated.

@@ -4,8 +4,9 @@
 
 namespace troupe::search {
 
-index_view::index_view(const inverted_index& index, const doc_set& visible, pace pacing, term_unions* unions)
-    : index_(index), pacing_(pacing), unions_(unions), some_(subset{slot_set(index.slots().end())}) {
+index_view::index_view(const inverted_index& index, const doc_set& visible, pace pacing,
+                       posting_caches* caches)
+    : index_(index), pacing_(pacing), caches_(caches), some_(subset{slot_set(index.slots().end())}) {
   visible.each([&](doc_id d) {
     pacing.spend(50);
     if (const auto s = index.slots().slot_of(d)) add(*s);
@@ -57,7 +58,8 @@ void index_view::note_slot_table() {
 }
 
 slot_set index_view::slots_with_any(const std::string& name, std::span<const term_number> terms) const {
-  return unions_ ? unions_->of(index_, pacing_, name, terms) : term_unions{}.of(index_, pacing_, name, terms);
+  return caches_ ? caches_->unions.of(index_, pacing_, name, terms)
+                 : term_unions{}.of(index_, pacing_, name, terms);
 }
 
 std::vector<completion> index_view::completions_of(std::string_view beginning) const {
@@ -70,7 +72,7 @@ std::vector<completion> index_view::completions_of(std::string_view beginning) c
     });
     return found;
   };
-  return unions_ != nullptr && !some_ ? unions_->completions_of(index_, beginning, find) : find();
+  return caches_ != nullptr && !some_ ? caches_->lists.completions_of(index_, beginning, find) : find();
 }
 
 /// Visible documents with the term, in the form of `word` if that is given. Stops counting at `most`.

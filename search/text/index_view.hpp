@@ -1,6 +1,7 @@
 #pragma once
 
 #include "search/text/inverted_index.hpp"
+#include "search/text/postings/recent_lists.hpp"
 #include "search/text/postings/term_unions.hpp"
 #include "search/text/slot_set.hpp"
 
@@ -10,19 +11,27 @@
 
 namespace troupe::search {
 
+/// What a search worker keeps of one index for later searches.
+struct posting_caches {
+  term_unions unions;
+  recent_lists lists;
+
+  std::uint64_t memory_bytes() const { return unions.memory_bytes() + lists.memory_bytes(); }
+};
+
 /// The dictionary and the statistics of an index, as they would be if it had only some of its documents. A
 /// search that asks nothing else tells nothing about the other documents, not even by its scores. The index
 /// must outlive its views. A view belongs to one thread: it has the meter and the caches of its searches.
 class index_view {
 public:
-  /// All documents, also after the index has changed. Costs nothing. `unions` are of this index; null: none
-  /// are kept.
-  explicit index_view(const inverted_index& index, pace pacing = {}, term_unions* unions = nullptr)
-      : index_(index), pacing_(pacing), unions_(unions) {}
+  /// Makes a view of all documents, which costs nothing and stays valid when the index changes. `caches` must
+  /// be those of this index; with null nothing is cached.
+  explicit index_view(const inverted_index& index, pace pacing = {}, posting_caches* caches = nullptr)
+      : index_(index), pacing_(pacing), caches_(caches) {}
   /// Takes time for each visible document. Questions about a word then read its postings. After the index
   /// has changed, call catch_up() first.
   index_view(const inverted_index& index, const doc_set& visible, pace pacing = {},
-             term_unions* unions = nullptr);
+             posting_caches* caches = nullptr);
 
   /// Follows the changes of the index, with time for each document that was put since the last call. False
   /// if a new view is needed or takes less time; this one must not be used then. Precondition: the view has
@@ -33,9 +42,9 @@ public:
   const pace& pacing() const { return pacing_; }
   /// As term_unions::of(), hidden slots included.
   slot_set slots_with_any(const std::string& name, std::span<const term_number> terms) const;
-  /// As term_unions::phrase_matches(), hidden slots included.
+  /// As recent_lists::phrase_matches(), hidden slots included.
   std::vector<found_match> phrase_matches(const phrase_terms& phrase, const phrase_finder& find) const {
-    return unions_ != nullptr ? unions_->phrase_matches(index_, phrase, find) : find();
+    return caches_ != nullptr ? caches_->lists.phrase_matches(index_, phrase, find) : find();
   }
   /// One for each word of the documents that begins so, in no particular order. Several may have the same
   /// term.
@@ -82,7 +91,7 @@ private:
 
   const inverted_index& index_;
   pace pacing_;
-  term_unions* unions_;
+  posting_caches* caches_;
   std::optional<subset> some_; ///< none: all documents
 };
 

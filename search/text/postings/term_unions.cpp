@@ -10,9 +10,6 @@ namespace {
 
 /// Reading the words of one document takes as long as reading so many postings.
 constexpr std::size_t postings_per_document = 32;
-constexpr std::size_t kept_completions_min = 128;
-constexpr std::size_t kept_phrases_max = 16;
-constexpr std::size_t kept_phrase_matches_max = 8'192;
 
 } // namespace
 
@@ -75,45 +72,8 @@ slot_set term_unions::of(const inverted_index& index, pace pacing, const std::st
   return slots;
 }
 
-void term_unions::drop_outdated_lists(const inverted_index& index) {
-  const auto& table = index.slots();
-  const std::array<std::uint64_t, 3> now{table.end(), table.documents(), table.renumberings()};
-  if (std::exchange(listed_at_, now) == now) return;
-  completions_.clear();
-  phrases_.clear();
-}
-
-std::vector<found_match> term_unions::phrase_matches(const inverted_index& index, const phrase_terms& phrase,
-                                                     const phrase_finder& find) {
-  drop_outdated_lists(index);
-  for (const auto& [terms, matches] : phrases_)
-    if (terms == phrase) return matches;
-  auto found = find();
-  if (found.size() > kept_phrase_matches_max) return found;
-  if (phrases_.size() == kept_phrases_max) phrases_.erase(phrases_.begin());
-  phrases_.emplace_back(phrase, found);
-  return found;
-}
-
-std::vector<completion> term_unions::completions_of(const inverted_index& index, std::string_view beginning,
-                                                    const std::function<std::vector<completion>()>& find) {
-  drop_outdated_lists(index);
-  if (const auto known = completions_.find(beginning); known != completions_.end()) return known->second;
-  auto found = find();
-  if (found.size() < kept_completions_min) return found;
-  completions_.emplace(beginning, found);
-  if (completions_.size() > kept_max)
-    completions_.erase(
-        std::ranges::min_element(completions_, {}, [](auto& one) { return one.second.size(); }));
-  return found;
-}
-
 std::uint64_t term_unions::memory_bytes() const {
   std::uint64_t bytes = 0;
-  for (const auto& one : completions_)
-    bytes += one.second.size() * sizeof(completion);
-  for (const auto& one : phrases_)
-    bytes += one.second.size() * sizeof(found_match);
   for (const auto& one : kept_)
     bytes += (one.terms.words() + one.slots.words()) * sizeof(std::uint64_t);
   return bytes;

@@ -55,7 +55,8 @@ bool model_keeper::must_keep(const embedding_model& now, std::int64_t now_ms) {
   // While nodes are upgraded, leaders of both versions would embed everything again and again.
   const bool is_later = !options_.replace && is_earlier_version(options_.model, now);
   if (!is_later && !would_lose(options_, now)) return false;
-  if (now_ms < std::exchange(next_warning_ms_, now_ms + 60'000)) return true;
+  if (now_ms < next_warning_ms_) return true;
+  next_warning_ms_ = now_ms + 60'000;
   if (is_later)
     spdlog::warn("embedding: the cluster's model is \"{}\", which this node does not know yet; nothing is "
                  "embedded until a node of the later version is the leader",

@@ -147,6 +147,7 @@ void job_runner::admit(http_call&& call, std::uint64_t length, const http_exchan
 void job_runner::launch(job_list& among, const std::shared_ptr<running_job>& job, work what,
                         const http_exchange& exchange) {
   const auto place = among.insert(among.end(), job);
+  if (is_draining_) job->drain();
   job->start(std::move(what), [this, &among, exchange, place](http_response&& response) {
     (*place)->close();
     among.erase(place);
@@ -175,12 +176,14 @@ void job_runner::start(http_call&& call, const http_exchange& exchange) {
 }
 
 void job_runner::drain() {
+  is_draining_ = true;
   for (const auto* jobs : {&imports_, &changes_})
     for (const auto& one : *jobs)
       one->drain();
 }
 
 void job_runner::close() {
+  is_draining_ = false; // the front end may be started again
   for (auto* jobs : {&imports_, &changes_})
     for (const auto& one : std::exchange(*jobs, {}))
       one->close();

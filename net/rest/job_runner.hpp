@@ -32,7 +32,8 @@ public:
   /// Responds with 503 if too many run. Checks the permissions of an import again, since they may have
   /// changed during the upload.
   void start(http_call&& call, const http_exchange& exchange);
-  /// Tells the running jobs that the node stops. They end soon, and still send a response.
+  /// Tells the running jobs, and those that begin later, that the node stops. They end soon, and still send a
+  /// response.
   void drain();
   /// Ends the running jobs without a response, and blocks until their threads have ended.
   void close();
@@ -64,6 +65,7 @@ private:
   std::shared_ptr<std::atomic<std::uint64_t>> reserved_ = std::make_shared<std::atomic<std::uint64_t>>(0);
   job_list imports_;
   job_list changes_;
+  bool is_draining_ = false;
 };
 
 } // namespace troupe::net

@@ -29,6 +29,7 @@ struct node_log {
   std::vector<std::size_t> batches; ///< number of requests in each
   answer_sink_actor sink;
   std::vector<request> held; ///< requests without an answer: their key begins with "hold"
+  bool holds_all = false;    ///< all other requests stay without an answer too
 
   /// Waits for `count` requests without an answer, removes and returns them.
   std::vector<request> take(std::size_t count) {
@@ -64,7 +65,7 @@ inline request_handler_actor::behavior_type fake_node(request_handler_actor::poi
     log->sink = sink;
     for (auto& asked : batch.requests) {
       const auto key = key_of(asked);
-      if (key.starts_with("hold")) {
+      if (log->holds_all || key.starts_with("hold")) {
         log->held.push_back(std::move(asked));
       } else if (auto* write = std::get_if<write_request>(&asked.body); write && !key.empty()) {
         const auto decoded = decode_command(write->command.view());

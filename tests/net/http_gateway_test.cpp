@@ -53,6 +53,25 @@ TEST_F(http_gateway_test, names_its_cluster_and_refuses_requests_for_another) {
     EXPECT_THAT(response.head, HasSubstr("\r\nTroupe-Cluster-Id: " + own.to_string() + "\r\n"));
 }
 
+TEST_F(http_gateway_test, an_import_that_is_permitted_while_the_node_stops_writes_nothing) {
+  log->holds_all = true;
+  start();
+  http_client idle{gateway->port()};
+  idle.send(get("/nothing"));
+  EXPECT_EQ(idle.receive()->status, 404u);
+  http_client client{gateway->port()};
+  client.send(
+      "POST /v1/import?prefix=a/&format=csv HTTP/1.1\r\nHost: t\r\nContent-Length: 9\r\n\r\nid,v\n1,a\n");
+  answer(asked(), access_listing{});
+  const auto after_upload = asked();
+  caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
+  EXPECT_FALSE(idle.receive()) << "the stop closes idle connections";
+  answer(after_upload, access_listing{});
+  EXPECT_THAT(client.receive().value().body, HasSubstr("problem:stopping"));
+  const std::lock_guard lock{log->mutex};
+  EXPECT_TRUE(log->held.empty());
+}
+
 TEST_F(http_gateway_test, counts_requests) {
   start();
   http_client client{gateway->port()};

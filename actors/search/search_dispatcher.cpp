@@ -109,9 +109,10 @@ void search_dispatcher::choose_models(const search_ptr& running) {
   auto& asked = running->asked;
   if (!context_.worker().is_idle() && context_.index().has_lent(freshness_.parts_of(asked)))
     return context_.worker().when_idle([this, running] { choose_models(running); });
-  if (!context_.progress.ready || waits_for_rebuild(asked))
-    return pending_.add(running->waited_for.applied, std::move(asked));
-  queries_.begin(running);
+  if (context_.progress.ready && !waits_for_rebuild(asked)) return queries_.begin(running);
+  // Other searches may have taken its place while it waited for the worker.
+  if (pending_.full()) return answers_.fail(asked, not_yet(context_.progress));
+  pending_.add(running->waited_for.applied, std::move(asked));
 }
 
 void search_dispatcher::answer_probe(const routed_search& s) const {

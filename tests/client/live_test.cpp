@@ -97,6 +97,44 @@ TEST_F(live_test, a_held_lease_outlives_its_length_and_takes_its_keys_along) {
   EXPECT_TRUE(keys().empty());
 }
 
+TEST_F(live_test, writes_that_get_return_the_previous_value) {
+  EXPECT_FALSE(store.get_and_put({.key = folder + "a", .value = blob{"1"}}).value().previous);
+  const auto put = store.get_and_put({.key = folder + "a", .value = blob{"2"}}).value();
+  EXPECT_EQ(put.previous.value().value.view(), "1");
+  EXPECT_EQ(store.get_and_erase(folder + "a").value().previous.value().value.view(), "2");
+  EXPECT_TRUE(keys().empty());
+}
+
+TEST_F(live_test, search_many_returns_the_results_in_order_or_fails_as_a_whole) {
+  ASSERT_TRUE(store.put(folder + "a", "green tea", media_type::text));
+  ASSERT_TRUE(store.put(folder + "b", "black coffee", media_type::text));
+  const auto asking = [&](std::string query) {
+    search_request asked;
+    asked.query = std::move(query);
+    asked.prefix = folder;
+    return asked;
+  };
+  const auto found = store.search_many({asking("coffee"), asking("water"), asking("tea")}).value();
+  ASSERT_EQ(found.size(), 3U);
+  EXPECT_EQ(found[0].hits.at(0).key, folder + "b");
+  EXPECT_TRUE(found[1].hits.empty());
+  EXPECT_EQ(found[2].hits.at(0).key, folder + "a");
+  EXPECT_TRUE(store.search_many({}).value().empty());
+  auto wrong = asking("tea");
+  wrong.collection = "absent";
+  EXPECT_EQ(store.search_many({asking("tea"), wrong}).error().kind, failure_kind::invalid);
+}
+
+TEST_F(live_test, remove_collection_keeps_the_keys_and_refuses_an_unknown_name) {
+  ASSERT_TRUE(store.put_collection("drinks", {.prefix = folder}));
+  ASSERT_TRUE(store.put(folder + "a", "tea", media_type::text));
+  EXPECT_EQ(store.collections("drinks").value().collections.size(), 1U);
+  ASSERT_TRUE(store.remove_collection("drinks"));
+  EXPECT_TRUE(store.collections("drinks").value().collections.empty());
+  EXPECT_EQ(keys(), std::vector<std::string>{"a"});
+  EXPECT_EQ(store.remove_collection("drinks").error().kind, failure_kind::conflict);
+}
+
 TEST_F(live_test, leases_that_the_program_renews) {
   const auto granted = store.grant_lease(60s);
   ASSERT_TRUE(granted);

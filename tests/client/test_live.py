@@ -22,7 +22,7 @@ WITH_FAULTS = "live_faults.*"
 def cluster(tmp_path_factory):
     with Cluster(tmp_path_factory.mktemp("live")) as made:
         made.start()
-        made.wait_feature_level(6)
+        made.wait_feature_level(11)
         yield made
 
 

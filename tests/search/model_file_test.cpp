@@ -163,7 +163,7 @@ TEST(model_file_test, a_piece_that_is_not_text_is_refused) {
   EXPECT_EQ(use_tokenizer::make(**opened).error().code, errc::corrupt);
 }
 
-TEST(model_file_test, random_damage_with_a_valid_checksum_does_not_crash) {
+TEST(model_file_test, after_random_damage_a_file_is_refused_or_has_only_its_own_bytes_in_tensors) {
   const std::string seed_text = environment("TROUPE_SEED", "4711");
   std::uint64_t state = std::strtoull(seed_text.c_str(), nullptr, 10);
   SCOPED_TRACE("TROUPE_SEED=" + seed_text);
@@ -171,19 +171,29 @@ TEST(model_file_test, random_damage_with_a_valid_checksum_does_not_crash) {
     state = state * 6364136223846793005ULL + 1442695040888963407ULL;
     return (state >> 33) % below;
   };
-  for (int round = 0; round < 5'000; ++round) {
+  constexpr int rounds = 5'000;
+  int opened_files = 0;
+  int read_tensors = 0;
+  for (int round = 0; round < rounds; ++round) {
     small_file f;
     for (auto changes = 1 + next(4); changes > 0; --changes)
       f.bytes[8 + next(small_file::piece_text)] = static_cast<char>(next(256));
     f.seal();
     const auto opened = model_file::from_bytes(f.bytes);
     if (!opened) continue;
+    ++opened_files;
     const auto tokenizer = use_tokenizer::make(**opened);
     use_tokenizer::scratch scratch;
     if (tokenizer) tokenizer->encode("abc cab?", scratch);
-    for (const auto& t : (*opened)->tensors())
-      if (!t.values.empty()) static_cast<void>(t.values.front() + t.values.back());
+    for (const auto& t : (*opened)->tensors()) {
+      ++read_tensors;
+      const std::string_view read{reinterpret_cast<const char*>(t.values.data()), t.values.size_bytes()};
+      ASSERT_NE(f.bytes.find(read), std::string::npos) << "round " << round;
+    }
   }
+  EXPECT_GT(opened_files, rounds / 10);
+  EXPECT_LT(opened_files, rounds);
+  EXPECT_GE(read_tensors, opened_files);
 }
 
 TEST(model_file_test, names_the_missing_file) {

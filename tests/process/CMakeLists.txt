@@ -4,4 +4,4 @@ add_subdirectory(${PROJECT_SOURCE_DIR}/tests/crash ${PROJECT_BINARY_DIR}/tests/c
 # What the tests of real processes run. tests/run builds this first, and the rest beside them.
 add_custom_target(for_process_tests)
 add_dependencies(for_process_tests packaged check_history client_live client_reader client_writer nemesis_client
-  print_settings dropunsynced manycores shiftedclock silentnames slowsync)
+  print_search_parameters print_settings dropunsynced manycores shiftedclock silentnames slowsync)

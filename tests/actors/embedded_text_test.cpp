@@ -1,4 +1,5 @@
-// The state decides without the search's code whether a vector can stay. Both must mean the same text.
+// The state machine decides whether a write keeps its vector, without using the code of the search engine.
+// These tests check that both extract the same text from a value.
 
 #include "search/engine/chosen_fields.hpp"
 #include "storage/state/embedded_text.hpp"
@@ -32,7 +33,7 @@ TEST(embedded_text, values_are_alike_exactly_if_the_model_gets_the_same_text) {
   EXPECT_GT(alike, 100);
 }
 
-TEST(embedded_text, both_end_at_the_same_depth) {
+TEST(embedded_text, state_machine_and_search_have_the_same_json_depth_limit) {
   for (const auto depth : {search::json_depth_max, search::json_depth_max + 1}) {
     const auto a = std::string(depth, '[') + R"("x")" + std::string(depth, ']');
     const auto b = std::string(depth, '[') + R"("y")" + std::string(depth, ']');

@@ -23,7 +23,7 @@ protected:
   probe sink{s};
 };
 
-TEST_F(embedder_sync, the_vector_travels_with_the_value) {
+TEST_F(embedder_sync, a_write_is_proposed_together_with_its_vector) {
   start(options_of(test_model()));
   lead();
   settle();
@@ -37,7 +37,7 @@ TEST_F(embedder_sync, the_vector_travels_with_the_value) {
   EXPECT_EQ(machine->pending_vectors(), 0u);
 }
 
-TEST_F(embedder_sync, only_the_value_that_stays_is_embedded) {
+TEST_F(embedder_sync, only_the_final_value_of_a_key_in_a_transaction_is_embedded) {
   start(options_of(test_model()));
   lead();
   settle();
@@ -95,7 +95,7 @@ TEST_F(embedder_sync, the_vector_is_that_of_the_nested_branch_that_runs) {
   }
 }
 
-TEST_F(embedder_sync, is_refused_with_a_patch) {
+TEST_F(embedder_sync, a_write_with_a_merge_patch_is_refused) {
   start(options_of(test_model()));
   write({{}, {}, transaction{{}, {transaction{{}, {}, {merge_patch_operation{"a", blob{"{}"}}}}}, {}}});
   const auto r = refused();
@@ -104,7 +104,7 @@ TEST_F(embedder_sync, is_refused_with_a_patch) {
   EXPECT_NE(r->detail.find("vectors=wait"), std::string::npos);
 }
 
-TEST_F(embedder_sync, is_refused_while_the_cluster_has_another_model) {
+TEST_F(embedder_sync, a_write_is_refused_while_the_cluster_has_another_model) {
   start(options_of(test_model()));
   write(putting_text("a", "x"));
   auto r = refused();
@@ -112,7 +112,7 @@ TEST_F(embedder_sync, is_refused_while_the_cluster_has_another_model) {
   EXPECT_EQ(r->kind, refusal_kind::overloaded);
 }
 
-TEST_F(embedder_sync, is_refused_without_a_model) {
+TEST_F(embedder_sync, a_write_is_refused_without_a_model) {
   start(options_of({}), false);
   write(putting_text("a", "x"));
   auto r = refused();
@@ -120,7 +120,7 @@ TEST_F(embedder_sync, is_refused_without_a_model) {
   EXPECT_EQ(r->kind, refusal_kind::invalid);
 }
 
-TEST_F(embedder_sync, is_refused_when_no_vector_can_be_had) {
+TEST_F(embedder_sync, a_write_is_refused_if_the_model_fails_to_embed_its_value) {
   start(options_of(test_model()));
   lead();
   settle();
@@ -134,7 +134,7 @@ TEST_F(embedder_sync, is_refused_when_no_vector_can_be_had) {
   }
 }
 
-TEST_F(embedder_sync, a_model_that_hangs_leaves_room_for_the_others) {
+TEST_F(embedder_sync, a_hanging_model_does_not_block_writes_for_other_models) {
   const probe hanging{s};
   auto o = options_of(test_model());
   o.sync_writes_max = 2;
@@ -153,7 +153,7 @@ TEST_F(embedder_sync, a_model_that_hangs_leaves_room_for_the_others) {
   EXPECT_EQ(proposed().size(), 1u);
 }
 
-TEST_F(embedder_sync, is_bounded_in_bytes_and_in_texts) {
+TEST_F(embedder_sync, writes_beyond_the_limits_of_bytes_and_texts_are_refused) {
   auto o = options_of(test_model());
   o.sync_bytes_max = 1'000;
   o.sync_texts_max = 2;
@@ -174,7 +174,7 @@ TEST_F(embedder_sync, is_bounded_in_bytes_and_in_texts) {
   EXPECT_EQ(proposed().size(), 1u) << "what was answered no longer counts";
 }
 
-TEST_F(embedder_sync, what_is_no_transaction_is_refused) {
+TEST_F(embedder_sync, a_command_that_is_not_a_transaction_is_refused) {
   start(options_of(test_model()));
   lead();
   settle();

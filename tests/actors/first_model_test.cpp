@@ -65,7 +65,7 @@ TEST_F(first_model_test, a_follower_that_restarts_under_the_same_leader_does_not
   EXPECT_FALSE(waits());
 }
 
-TEST_F(first_model_test, nobody_waits_for_a_model_that_the_cluster_cannot_get) {
+TEST_F(first_model_test, requests_do_not_wait_for_a_model_that_the_cluster_cannot_adopt) {
   start(true);
   elect();
   EXPECT_TRUE(waits());

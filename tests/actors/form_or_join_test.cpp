@@ -7,7 +7,7 @@ namespace {
 
 class form_or_join_test : public peer_identity_test {
 protected:
-  /// n3 with an empty folder, connected to n1.
+  /// Starts n3 with an empty data directory, and connects it to n1.
   void start_renewed() {
     renewed.options.form_or_join = true;
     renewed.start();
@@ -29,7 +29,7 @@ protected:
   box renewed{s, "n3", 33, list};
 };
 
-TEST_F(form_or_join_test, a_refusal_that_comes_before_any_hello_makes_it_wait) {
+TEST_F(form_or_join_test, a_node_that_is_refused_before_any_hello_waits_to_be_added) {
   form();
   start_renewed();
   renewed.receive("n1:7000", raft::hello_refused{raft::hello_verdict::replaced_storage, "no", formed()});
@@ -38,7 +38,7 @@ TEST_F(form_or_join_test, a_refusal_that_comes_before_any_hello_makes_it_wait) {
   EXPECT_FALSE(renewed.on_disk());
 }
 
-TEST_F(form_or_join_test, once_it_waits_it_accepts_no_other_cluster) {
+TEST_F(form_or_join_test, a_node_that_waits_to_join_one_cluster_accepts_no_other) {
   form();
   start_renewed();
   auto first = formed();
@@ -50,7 +50,7 @@ TEST_F(form_or_join_test, once_it_waits_it_accepts_no_other_cluster) {
   EXPECT_TRUE(says_that_it_waits());
 }
 
-TEST_F(form_or_join_test, a_cluster_at_an_address_that_is_not_listed_does_not_count) {
+TEST_F(form_or_join_test, a_cluster_at_an_unlisted_address_is_ignored) {
   form();
   renewed.links.emplace("other:7000", s);
   start_renewed();
@@ -61,7 +61,7 @@ TEST_F(form_or_join_test, a_cluster_at_an_address_that_is_not_listed_does_not_co
   EXPECT_EQ(renewed.raft.last<cluster_forming>().missing, "n1:7000, n2:7000");
 }
 
-TEST_F(form_or_join_test, it_joins_if_it_was_added_while_it_was_down) {
+TEST_F(form_or_join_test, a_node_joins_if_it_was_added_while_it_was_down) {
   form();
   start_renewed();
   auto later = with_renewed(false);
@@ -72,7 +72,7 @@ TEST_F(form_or_join_test, it_joins_if_it_was_added_while_it_was_down) {
   EXPECT_TRUE(renewed.raft.last<cluster_formed>().joined);
 }
 
-TEST_F(form_or_join_test, the_folder_of_a_voter_that_has_forgotten_its_cluster_is_refused) {
+TEST_F(form_or_join_test, a_voter_whose_directory_lacks_its_cluster_fails_to_start) {
   form();
   start_renewed();
   auto forgotten = with_renewed(true);
@@ -81,7 +81,7 @@ TEST_F(form_or_join_test, the_folder_of_a_voter_that_has_forgotten_its_cluster_i
   EXPECT_EQ(renewed.failure()->code, exit_code::refused);
 }
 
-TEST_F(form_or_join_test, if_the_folder_was_lost_while_the_cluster_formed_it_says_how_to_begin_again) {
+TEST_F(form_or_join_test, a_node_that_lost_its_directory_during_bootstrap_says_how_to_start_over) {
   form();
   start_renewed();
   auto greeting = n1.hello_of();

@@ -20,7 +20,7 @@ collection_table collections_at(const names& prefixes) {
 
 class index_backlog_test : public testing::Test {
 protected:
-  /// One transaction has put these keys, with values of 1,000 bytes.
+  /// Adds a transaction to the backlog that puts these keys, with values of 1,000 bytes.
   void fetch(const names& keys) {
     ++last;
     std::vector<storage::key_change> changes;
@@ -83,7 +83,7 @@ TEST_F(index_backlog_test, no_search_sees_half_of_a_transaction) {
   EXPECT_TRUE(is_whole({"a/", "b/"}));
 }
 
-TEST_F(index_backlog_test, a_search_of_several_collections_stops_none_of_them_for_one_bulk) {
+TEST_F(index_backlog_test, a_search_that_waits_for_one_bulk_write_pauses_no_other_collection) {
   fetch_many("a/", 50);
   index("a/", 1);
   for (int writes = 0; writes < 2; ++writes) {
@@ -125,7 +125,7 @@ TEST_F(index_backlog_test, steady_writes_do_not_starve_a_search_of_several_colle
   EXPECT_EQ(backlog.ready_queues(), (names{"a/", "b/"}));
 }
 
-TEST_F(index_backlog_test, no_search_stops_the_queues_before_the_comparison_that_it_waits_for) {
+TEST_F(index_backlog_test, a_search_does_not_pause_the_queue_whose_comparison_it_waits_for) {
   fetch_many("a/", 200);
   fetch({"b/1"});
   index("b/");
@@ -150,7 +150,7 @@ TEST_F(index_backlog_test, only_the_collection_with_many_changes_is_congested) {
   EXPECT_EQ(backlog.congested(), names{});
 }
 
-TEST_F(index_backlog_test, an_overflow_costs_only_its_own_collection_a_comparison) {
+TEST_F(index_backlog_test, an_overflow_requires_comparing_only_the_keys_of_its_own_collection) {
   fetch({"b/1"});
   fetch_many("a/", 200);
   EXPECT_EQ(backlog.bytes_in("a/"), 0U);
@@ -166,8 +166,7 @@ TEST_F(index_backlog_test, an_overflow_costs_only_its_own_collection_a_compariso
   EXPECT_EQ(reached({""}), 3U);
 }
 
-TEST_F(index_backlog_test,
-       an_overflow_outside_of_collections_spares_those_between_and_frees_a_group_at_a_time) {
+TEST_F(index_backlog_test, an_overflow_outside_collections_spares_their_queues_and_is_freed_in_steps) {
   fetch({"1", "a", "a0", "c"});
   fetch({"a/1"});
   backlog.take("", 1); // A group that has begun is joined with no other.
@@ -186,7 +185,7 @@ TEST_F(index_backlog_test,
   EXPECT_FALSE(backlog.free_some());
 }
 
-TEST_F(index_backlog_test, a_change_of_the_synonyms_is_dropped_if_their_key_is_lost_with_a_collection) {
+TEST_F(index_backlog_test, an_overflow_that_covers_the_synonyms_key_drops_its_queued_change) {
   backlog = index_backlog{{.bytes_max = 100'000}, "a/150s", collections_at({"a/"})};
   fetch({"a/150s", "outside"});
   fetch_many("a/", 200);

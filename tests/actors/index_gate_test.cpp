@@ -1,4 +1,4 @@
-// Who reads the index, and when it changes.
+// The order in which the gate admits searches, saves and changes of the index.
 
 #include "actors/search/index_gate.hpp"
 
@@ -36,7 +36,7 @@ protected:
     gate.rearrange([this] { note("rearrange"); },
                    [touched](const part_set& read) { return !read.overlaps(touched); });
   }
-  /// A change that goes on on another thread until end().
+  /// Queues a change that continues on another thread until end() is called.
   void write(const std::string& name, const part_set& parts) {
     const auto begin = [this, name, parts] {
       readers[name] = gate.add_writer(parts);
@@ -82,7 +82,7 @@ TEST_F(index_gate_test, slow_searches_take_turns_and_a_quick_one_waits_for_none_
   EXPECT_EQ(happened(), "b+ a+");
 }
 
-TEST_F(index_gate_test, a_change_waits_for_the_slow_searches_before_it_and_for_no_later_one) {
+TEST_F(index_gate_test, a_change_waits_only_for_slow_searches_that_began_before_it) {
   search("before");
   change();
   next_turn("before");
@@ -122,7 +122,7 @@ TEST_F(index_gate_test, a_collection_changes_its_settings_between_two_turns_of_a
   EXPECT_EQ(happened(), "rearrange later slow+");
 }
 
-TEST_F(index_gate_test, slow_searches_go_on_while_new_settings_wait_for_one_of_their_own_collection) {
+TEST_F(index_gate_test, other_slow_searches_continue_while_a_change_of_settings_waits) {
   search("own", part_set{"shop/"});
   next_turn("own");
   search("other", part_set{"books/"});
@@ -135,7 +135,7 @@ TEST_F(index_gate_test, slow_searches_go_on_while_new_settings_wait_for_one_of_t
   EXPECT_EQ(happened(), "rearrange other+");
 }
 
-TEST_F(index_gate_test, the_searches_that_have_come_during_a_change_all_begin_before_the_next_one) {
+TEST_F(index_gate_test, queued_searches_all_begin_before_the_next_change) {
   search("a", part_set{"shop/"});
   search("b", part_set{"shop/"});
   change(part_set{"books/"});
@@ -160,7 +160,7 @@ TEST_F(index_gate_test, a_writer_keeps_searches_changes_and_the_saver_out_of_its
   EXPECT_EQ(happened(), "all change saver+");
 }
 
-TEST_F(index_gate_test, searches_pass_a_change_that_waits_for_a_writer_but_the_next_writer_does_not) {
+TEST_F(index_gate_test, searches_but_no_writer_overtake_a_change_that_waits_for_a_writer) {
   write("first", part_set{"books/"});
   change();
   search("passing", part_set{"shop/"});
@@ -171,7 +171,7 @@ TEST_F(index_gate_test, searches_pass_a_change_that_waits_for_a_writer_but_the_n
   EXPECT_EQ(happened(), "change second");
 }
 
-TEST_F(index_gate_test, a_search_passes_a_change_with_a_bounded_number_of_turns) {
+TEST_F(index_gate_test, a_search_that_overtakes_a_change_gets_a_bounded_number_of_turns) {
   search("slow");
   next_turn("slow");
   change();
@@ -200,7 +200,7 @@ TEST_F(index_gate_test, waiting_searches_expire_and_a_change_no_longer_waits_for
   EXPECT_EQ(happened(), "c change e");
 }
 
-TEST_F(index_gate_test, only_some_searches_are_slow_at_a_time) {
+TEST_F(index_gate_test, the_number_of_concurrent_slow_searches_is_limited) {
   for (const auto* name : {"a", "b", "c", "d", "e"}) {
     search(name);
     next_turn(name);
@@ -211,7 +211,7 @@ TEST_F(index_gate_test, only_some_searches_are_slow_at_a_time) {
   EXPECT_EQ(happened(), "e!");
 }
 
-TEST_F(index_gate_test, a_search_that_is_not_wanted_gets_no_turn) {
+TEST_F(index_gate_test, a_cancelled_search_gets_no_further_turn) {
   search("a");
   unwanted.insert("a");
   next_turn("a");
@@ -240,7 +240,7 @@ TEST_F(index_gate_test, a_cancelled_save_ends_although_a_change_waits_for_the_ne
   EXPECT_EQ(happened(), "first-");
 }
 
-TEST_F(index_gate_test, a_closed_gate_lets_only_the_saver_go_on) {
+TEST_F(index_gate_test, a_closed_gate_gives_turns_only_to_the_saver) {
   search("a");
   search("b");
   save("saver");
@@ -292,7 +292,7 @@ public:
         --open_;
     });
   }
-  /// False: nobody has a turn.
+  /// Ends a random running turn. Returns false if there is none.
   bool end_a_turn() {
     if (running_.empty()) return false;
     std::swap(running_[below(running_.size())], running_.back());
@@ -333,7 +333,7 @@ private:
   std::size_t open_ = 0;
 };
 
-TEST(index_gate, nobody_reads_during_a_change_and_everything_ends) {
+TEST(index_gate, random_searches_never_overlap_a_change_and_all_work_finishes) {
   random_readers all;
   for (int round = 0; round < 200; ++round) {
     const auto load = 2 + all.below(8);

@@ -29,7 +29,7 @@ protected:
     s.run();
     raft.clear();
   }
-  /// No actor runs yet.
+  /// Sends the command to the storage actor, without running any actor.
   void apply(const command& c) {
     raft.tell(storage, apply_batch{{entry_of(++last, encode_command(c))}});
     copy.apply(c);
@@ -105,7 +105,7 @@ TEST_F(indexer_backlog, changes_that_were_lost_count_as_unindexed_until_their_ke
   EXPECT_EQ(memory->queued_bytes, 0U);
 }
 
-TEST_F(indexer_backlog, a_new_engine_does_not_take_over_without_the_values_whose_changes_were_lost) {
+TEST_F(indexer_backlog, searches_miss_no_value_while_an_installed_snapshot_causes_a_rebuild) {
   start({});
   copy.apply({{}, {}, collection_change{"small", {{.prefix = "small/", .language = "german"}}}});
   raft.tell(storage, state_install{std::make_shared<storage::state_machine>(
@@ -125,7 +125,7 @@ TEST_F(indexer_backlog, a_new_engine_does_not_take_over_without_the_values_whose
     EXPECT_EQ(std::get<search_result>(batch.answers.at(0).body).total, 1U);
 }
 
-TEST_F(indexer_backlog, a_listing_counts_no_half_of_a_transaction) {
+TEST_F(indexer_backlog, a_listing_never_counts_a_partly_indexed_transaction) {
   start({});
   import_records();
   for (int turn = 0; turn < 100; ++turn)
@@ -138,7 +138,7 @@ TEST_F(indexer_backlog, a_listing_counts_no_half_of_a_transaction) {
   EXPECT_EQ(listing.collections.at(0).documents, imported);
 }
 
-TEST_F(indexer_backlog, a_probe_that_may_lag_waits_for_the_log_only_for_half_of_its_time) {
+TEST_F(indexer_backlog, a_probe_that_tolerates_lag_succeeds_after_half_of_its_timeout) {
   start({});
   routed_search strict{sink.as<answer_sink_actor>(), 1, words("word"), {1'000, 1'000}};
   strict.is_probe = true;
@@ -195,7 +195,7 @@ protected:
   static constexpr std::string_view worker = "index_worker";
 };
 
-TEST_F(busy_index_worker, holds_up_neither_the_changes_nor_the_searches_of_another_collection) {
+TEST_F(busy_index_worker, a_busy_worker_delays_no_change_or_search_of_another_collection) {
   EXPECT_FALSE(ask(search_of("big")));
   EXPECT_FALSE(ask(search_of(""))) << "it reads all collections";
   apply(putting_text("small/2", "word"));
@@ -212,13 +212,13 @@ TEST_F(busy_index_worker, holds_up_neither_the_changes_nor_the_searches_of_anoth
   EXPECT_EQ(totals, (std::multiset<std::uint64_t>{2, 4}));
 }
 
-TEST_F(busy_index_worker, does_not_hold_up_the_search_of_an_empty_collection) {
+TEST_F(busy_index_worker, a_busy_worker_does_not_delay_the_search_of_an_empty_collection) {
   apply(deleting_key("small/1"));
   ASSERT_TRUE(ask(search_of("small")));
   EXPECT_EQ(last_answer().total, 0U);
 }
 
-TEST_F(busy_index_worker, holds_up_only_the_listings_that_count_its_collection) {
+TEST_F(busy_index_worker, a_busy_worker_delays_only_the_listings_that_include_its_collection) {
   auto listing = search_of("");
   listing.listing = collections_request{"small"};
   EXPECT_TRUE(ask(listing));
@@ -228,7 +228,7 @@ TEST_F(busy_index_worker, holds_up_only_the_listings_that_count_its_collection) 
   EXPECT_EQ(last_answer<collection_listing>().collections.at(0).documents, 2U);
 }
 
-TEST_F(busy_index_worker, delays_the_report_of_the_sizes_until_its_step_is_counted) {
+TEST_F(busy_index_worker, index_sizes_are_reported_only_after_the_worker_has_finished_its_step) {
   raft.clear();
   raft.tell(indexer, at_ms(3'000));
   s.run_without({worker});
@@ -237,7 +237,7 @@ TEST_F(busy_index_worker, delays_the_report_of_the_sizes_until_its_step_is_count
   EXPECT_EQ(raft.last<search_report>().status.documents, 3U);
 }
 
-TEST_F(busy_index_worker, leaves_the_revision_that_another_collection_reports_as_it_is) {
+TEST_F(busy_index_worker, a_busy_worker_does_not_lower_the_indexed_revision_of_another_collection) {
   s.run();
   // The indexer fetches the first of these by itself, and then the other two together.
   apply(putting_text("small/2", "word"));
@@ -273,7 +273,7 @@ protected:
   routed_search of_user = search_of("");
 };
 
-TEST_F(growing_permissions, a_search_at_the_gate_waits_for_its_further_keys_too) {
+TEST_F(growing_permissions, a_search_queued_at_the_gate_waits_for_newly_permitted_keys) {
   allow({"small/"});
   import_records("big/");
   // The first two take both threads.
@@ -285,7 +285,7 @@ TEST_F(growing_permissions, a_search_at_the_gate_waits_for_its_further_keys_too)
   EXPECT_EQ(last_answer().total, imported + 2);
 }
 
-TEST_F(growing_permissions, a_search_that_waits_for_the_index_worker_waits_for_its_further_keys_too) {
+TEST_F(growing_permissions, a_search_blocked_by_the_index_worker_waits_for_newly_permitted_keys) {
   allow({"big/"});
   import_records("small/");
   s.run_without({worker});

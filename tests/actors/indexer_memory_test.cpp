@@ -36,7 +36,7 @@ protected:
       s.run();
     }
   }
-  /// Large enough for the indexer to measure.
+  /// Writes a value that is large enough to make the indexer measure its memory.
   void write_large_value() {
     ++written;
     const auto put = putting_text("k" + std::to_string(written), "shoes" + std::string(70'000, ' '));
@@ -72,7 +72,7 @@ protected:
   indexer_actor actor;
 };
 
-TEST_F(indexer_memory_test, indexes_that_do_not_fit_are_missing_and_searches_say_why) {
+TEST_F(indexer_memory_test, searches_are_refused_with_the_reason_if_the_indexes_exceed_the_limit) {
   memory->use(95);
   start();
   EXPECT_EQ(memory->indexes, index_state::missing);
@@ -96,7 +96,7 @@ TEST_F(indexer_memory_test, a_failed_build_is_repeated_only_when_the_data_has_sh
   EXPECT_EQ(hits(), 1U);
 }
 
-TEST_F(indexer_memory_test, indexes_that_have_outgrown_the_limit_get_a_second_attempt) {
+TEST_F(indexer_memory_test, indexes_that_outgrow_the_limit_are_dropped_and_rebuilt) {
   start();
   EXPECT_EQ(memory->indexed, 1U);
   memory->use(95);
@@ -108,14 +108,14 @@ TEST_F(indexer_memory_test, indexes_that_have_outgrown_the_limit_get_a_second_at
   EXPECT_EQ(hits(), 2U);
 }
 
-TEST_F(indexer_memory_test, freed_memory_is_no_reason_to_give_up) {
+TEST_F(indexer_memory_test, freed_memory_does_not_count_against_the_limit_of_the_indexes) {
   memory->freed = 90 * fake_memory::percent;
   start();
   EXPECT_EQ(hits(), 1U);
   EXPECT_THAT(log.take(), Not(HasSubstr("do not fit")));
 }
 
-TEST_F(indexer_memory_test, the_indexes_make_room_for_a_snapshot_and_return) {
+TEST_F(indexer_memory_test, the_indexes_are_dropped_for_a_snapshot_and_rebuilt_afterwards) {
   start();
   memory->snapshot_needs_room = true;
   pass_seconds(3);

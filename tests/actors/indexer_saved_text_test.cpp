@@ -22,7 +22,7 @@ protected:
     options.cluster = [this] { return cluster; };
     options.report = [this](const search_status& now, auto&) { status = now; };
   }
-  /// As a node does: from an empty snapshot, with the log not applied yet.
+  /// Starts the indexer as a node does: from an empty snapshot, with the log not applied yet.
   void start() {
     machine = std::make_shared<storage::state_machine>();
     manager = s.spawn(storage_behavior, machine, storage_options{});
@@ -47,7 +47,7 @@ protected:
     entries.push_back(entry_of(entries.size() + 1, encode_command(c)));
     apply_log();
   }
-  /// A stale search.
+  /// Runs a stale search, and returns the keys of its hits.
   std::vector<std::string> find(const std::string& query, std::int64_t waiting_ms = 0) {
     search_batch b{index_t{}, {}};
     b.searches.push_back({sink.as<answer_sink_actor>(), 1, words(query), {now, 60'000}});
@@ -126,7 +126,7 @@ TEST_F(indexer_saved_text, without_a_leader_the_snapshot_is_searched) {
   EXPECT_EQ(find("shoes"), (keys{"a", "b"}));
 }
 
-TEST_F(indexer_saved_text, a_file_that_cannot_be_used_is_named_with_the_cause_and_removed) {
+TEST_F(indexer_saved_text, an_unusable_index_file_is_logged_with_the_cause_and_removed) {
   save_two_values();
   const auto file = disk.content(path);
   const auto expect_rebuild = [&](const std::string& content, const std::string& cause) {
@@ -147,7 +147,7 @@ TEST_F(indexer_saved_text, a_file_that_cannot_be_used_is_named_with_the_cause_an
   expect_rebuild(file, "it is ahead of the log");
 }
 
-TEST_F(indexer_saved_text, it_is_saved_when_enough_is_written_and_a_failure_does_no_harm) {
+TEST_F(indexer_saved_text, the_index_is_saved_after_enough_writes_and_a_failed_save_is_retried) {
   start();
   expect_logged("there is no data/text.index");
   const auto wait = [&](int seconds) {
@@ -172,7 +172,7 @@ TEST_F(indexer_saved_text, it_is_saved_when_enough_is_written_and_a_failure_does
   EXPECT_EQ(disk.operations(), operations);
 }
 
-TEST_F(indexer_saved_text, the_words_of_a_collection_that_is_no_longer_indexed_leave_the_file) {
+TEST_F(indexer_saved_text, disabling_the_index_of_a_collection_removes_its_words_from_the_file) {
   const auto set_collection = [&](bool index) {
     collection_settings settings{.prefix = "private/"};
     settings.index = index;
@@ -200,7 +200,7 @@ TEST_F(indexer_saved_text, the_words_of_a_collection_that_is_no_longer_indexed_l
   EXPECT_EQ(disk.operations(), operations);
 }
 
-TEST_F(indexer_saved_text, the_file_gives_way_on_a_full_disk) {
+TEST_F(indexer_saved_text, the_text_index_file_is_removed_if_the_disk_is_nearly_full) {
   options.log_room_bytes = 1 << 20;
   save_two_values();
   start();
@@ -213,7 +213,7 @@ TEST_F(indexer_saved_text, the_file_gives_way_on_a_full_disk) {
   EXPECT_EQ(disk.files(), keys{});
 }
 
-TEST_F(indexer_saved_text, the_saved_vector_graph_leaves_the_disk_to_the_log_too) {
+TEST_F(indexer_saved_text, the_vector_graph_is_kept_on_disk_only_if_the_log_has_enough_space) {
   options.text_file.clear();
   options.vector_file = "data/vectors.index";
   options.save_after_changes = 1;
@@ -244,7 +244,7 @@ TEST_F(indexer_saved_text, a_stop_saves_the_vector_graph_too) {
   expect_logged("the vector graph of revision 1 was loaded");
 }
 
-TEST_F(indexer_saved_text, it_rests_between_writes_while_nobody_searches) {
+TEST_F(indexer_saved_text, indexing_pauses_between_writes_until_a_search_arrives) {
   options.rest_ms = 5'000;
   start();
   write(putting_text("a", "red shoes"));
@@ -262,7 +262,7 @@ TEST_F(indexer_saved_text, it_rests_between_writes_while_nobody_searches) {
   EXPECT_EQ(status.documents, 5u);
 }
 
-TEST(save_schedule, a_save_is_paid_for_by_writes_and_waits_for_a_pause_or_a_minute) {
+TEST(save_schedule, a_save_is_due_after_enough_writes_and_then_a_pause_or_a_minute) {
   constexpr std::uint64_t size = std::uint64_t{320} << 20;
   constexpr std::uint64_t enough = size / 32;
   save_schedule schedule;

@@ -43,7 +43,7 @@ protected:
   void apply(const command& c) {
     caf::anon_send(storage, apply_batch{{entry_of(++entries, encode_command(c))}});
   }
-  /// One transaction gives all values this word, and its revision as another.
+  /// Overwrites all values in one transaction. Each then contains `word` and a word that names the revision.
   void write_all(const std::string& word, std::size_t padding = 0) {
     transaction all;
     ++entries;
@@ -128,7 +128,7 @@ TEST_F(indexer_threads, a_collection_is_searched_while_another_changes_and_both_
   }
 }
 
-TEST_F(indexer_threads, slow_searches_find_all_while_another_collection_comes_and_changes_and_goes) {
+TEST_F(indexer_threads, slow_searches_miss_no_hit_while_other_collections_are_reconfigured) {
   apply({{}, {}, raise_feature_level{feature_level_newest}});
   apply({{}, {}, collection_change{"slow", {{.prefix = "k"}}}});
   apply(putting_text("q", "running"));

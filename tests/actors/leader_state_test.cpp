@@ -64,7 +64,7 @@ TEST_F(leader_state_test, an_upload_that_hangs_and_a_failed_removal_are_problems
   EXPECT_EQ(backups.status().value().problem, "denied");
 }
 
-TEST_F(leader_state_test, the_last_upload_waits_until_all_that_is_committed_is_applied) {
+TEST_F(leader_state_test, the_final_upload_waits_until_all_committed_entries_are_applied) {
   n1.ctx.facts.applied = n1.ctx.core->commit() - 1;
   backups.stopping();
   group.settle();
@@ -75,7 +75,7 @@ TEST_F(leader_state_test, the_last_upload_waits_until_all_that_is_committed_is_a
   EXPECT_EQ(n1.out.drain<backup::upload_order>().at(0).last, n1.ctx.core->commit());
 }
 
-TEST_F(leader_state_test, a_comparison_ends_with_the_term_and_its_caller_gets_the_next) {
+TEST_F(leader_state_test, a_replica_comparison_interrupted_by_an_election_is_repeated_for_its_caller) {
   replicas.accept({1, 5'000, verify_request{}}, {});
   state_hashed own;
   own.index = n1.out.drain<hash_state>().at(0).index;
@@ -92,7 +92,7 @@ TEST_F(leader_state_test, a_comparison_ends_with_the_term_and_its_caller_gets_th
   EXPECT_EQ(std::get<comparison>(n1.answer_to(1).value().body).index, own.index);
 }
 
-TEST_F(leader_state_test, a_proposal_holds_up_the_next_only_in_its_own_term) {
+TEST_F(leader_state_test, a_pending_proposal_blocks_the_next_only_in_its_own_term) {
   serial_proposer proposer{n1.ctx};
   command c;
   c.body = expire_keys{};

@@ -14,10 +14,10 @@ namespace {
 
 using ::testing::HasSubstr;
 constexpr auto percent = fake_memory::percent;
-/// The value of a put that does not use the reserve for small writes.
+/// The size of a value that is too large for the reserve for small writes.
 constexpr auto not_small = pending_writes::small_bytes_max;
 
-/// n1 leads, and has the limit.
+/// A cluster of three nodes whose leader, n1, has a memory limit.
 class memory_limit_test : public testing::Test {
 protected:
   memory_limit_test() {
@@ -88,7 +88,7 @@ protected:
   disk_stall stall{n1.ctx};
 };
 
-TEST_F(memory_limit_test, a_full_node_refuses_puts_names_the_parts_and_takes_deletes) {
+TEST_F(memory_limit_test, a_full_node_refuses_puts_with_its_memory_usage_and_accepts_deletes) {
   memory->text_index_bytes = 50 * percent;
   use(77);
   EXPECT_TRUE(n1.ctx.facts.memory_alarm);
@@ -100,7 +100,7 @@ TEST_F(memory_limit_test, a_full_node_refuses_puts_names_the_parts_and_takes_del
   EXPECT_TRUE(is_applied(2));
 }
 
-TEST_F(memory_limit_test, writes_resume_only_well_below_the_mark) {
+TEST_F(memory_limit_test, the_alarm_clears_only_well_below_its_threshold) {
   use(77);
   use(73);
   EXPECT_TRUE(n1.ctx.facts.memory_alarm);
@@ -111,7 +111,7 @@ TEST_F(memory_limit_test, writes_resume_only_well_below_the_mark) {
   EXPECT_TRUE(is_applied(1));
 }
 
-TEST_F(memory_limit_test, holes_that_deletes_leave_count_as_free_up_to_a_bound) {
+TEST_F(memory_limit_test, fragmented_memory_counts_as_free_up_to_a_bound) {
   memory->holes = 10 * percent;
   use(70);
   EXPECT_FALSE(n1.ctx.memory.verdict().full);
@@ -131,7 +131,7 @@ TEST_F(memory_limit_test, freed_memory_and_caches_are_given_back_only_under_pres
   EXPECT_LT(memory->request_room(), for_requests);
 }
 
-TEST_F(memory_limit_test, the_alarm_outlasts_a_restart_until_the_indexes_are_back) {
+TEST_F(memory_limit_test, the_alarm_stays_on_while_the_indexes_are_being_rebuilt) {
   use(77);
   memory->indexes = index_state::building;
   use(30);
@@ -141,7 +141,7 @@ TEST_F(memory_limit_test, the_alarm_outlasts_a_restart_until_the_indexes_are_bac
   EXPECT_FALSE(n1.ctx.facts.memory_alarm) << "keys come before indexes";
 }
 
-TEST_F(memory_limit_test, puts_wait_for_an_indexer_that_lags_and_deletes_pass_them) {
+TEST_F(memory_limit_test, puts_wait_for_a_lagging_indexer_and_deletes_overtake_them) {
   memory->indexed = 0;
   for (std::uint64_t id = 1; id <= 9; ++id) {
     put(id, percent);
@@ -158,7 +158,7 @@ TEST_F(memory_limit_test, puts_wait_for_an_indexer_that_lags_and_deletes_pass_th
   EXPECT_TRUE(is_applied(9));
 }
 
-TEST_F(memory_limit_test, behind_one_collection_that_lags_only_what_the_indexer_has_queued_takes_room) {
+TEST_F(memory_limit_test, only_the_queued_bytes_of_a_lagging_indexer_count_against_new_puts) {
   memory->indexed = 0;
   memory->queued_bytes = percent;
   for (std::uint64_t id = 1; id <= 9; ++id) {
@@ -175,7 +175,7 @@ TEST_F(memory_limit_test, behind_one_collection_that_lags_only_what_the_indexer_
   EXPECT_FALSE(n1.answer_to(10));
 }
 
-TEST_F(memory_limit_test, overwritten_values_take_no_room_although_the_indexer_lags) {
+TEST_F(memory_limit_test, overwritten_values_do_not_delay_puts_while_the_indexer_lags) {
   memory->indexed = 0;
   for (std::uint64_t id = 1; id <= 9; ++id) {
     put(id, percent);
@@ -185,7 +185,7 @@ TEST_F(memory_limit_test, overwritten_values_take_no_room_although_the_indexer_l
   EXPECT_TRUE(is_applied(9));
 }
 
-TEST_F(memory_limit_test, small_puts_pass_those_that_wait_for_the_indexer_until_their_reserve_is_used_up) {
+TEST_F(memory_limit_test, small_puts_overtake_waiting_puts_until_their_reserve_is_used_up) {
   memory->indexed = 0;
   put(1, 7 * percent);
   apply();
@@ -204,7 +204,7 @@ TEST_F(memory_limit_test, small_puts_pass_those_that_wait_for_the_indexer_until_
   EXPECT_TRUE(is_applied(2) && is_applied(last));
 }
 
-TEST_F(memory_limit_test, small_writes_on_their_way_use_the_reserve_and_not_the_room_of_a_held_one) {
+TEST_F(memory_limit_test, pending_small_writes_use_the_reserve_and_do_not_block_a_held_write) {
   pending_writes pending{100, 1'000};
   const auto add = [&](std::size_t bytes) {
     pending_write w;
@@ -222,7 +222,7 @@ TEST_F(memory_limit_test, small_writes_on_their_way_use_the_reserve_and_not_the_
   EXPECT_TRUE(pending.find(small)->has_room());
 }
 
-TEST_F(memory_limit_test, a_costly_deletion_passes_the_costly_writes_that_wait_for_memory) {
+TEST_F(memory_limit_test, a_large_deletion_overtakes_large_puts_that_wait_for_memory) {
   memory->indexed = 0;
   put(1, 7 * percent);
   apply();
@@ -237,7 +237,7 @@ TEST_F(memory_limit_test, a_costly_deletion_passes_the_costly_writes_that_wait_f
   EXPECT_TRUE(is_applied(4));
 }
 
-TEST_F(memory_limit_test, costly_writes_that_queue_may_take_the_room_that_they_would_have_if_they_did_not) {
+TEST_F(memory_limit_test, queued_writes_may_use_the_budgets_of_both_running_and_held_writes) {
   pending_writes pending{100, 1'000};
   pending.set_room({.bytes = 300, .held_bytes = 100});
   pending_write queued;
@@ -248,7 +248,7 @@ TEST_F(memory_limit_test, costly_writes_that_queue_may_take_the_room_that_they_w
   EXPECT_FALSE(pending.add(queued, index_t{1}));
 }
 
-TEST_F(memory_limit_test, waiting_puts_are_bounded_and_refused_when_the_node_turns_out_full) {
+TEST_F(memory_limit_test, waiting_puts_are_bounded_and_refused_when_memory_becomes_full) {
   memory->indexed = 0;
   put(1, 7 * percent);
   apply();
@@ -260,7 +260,7 @@ TEST_F(memory_limit_test, waiting_puts_are_bounded_and_refused_when_the_node_tur
   EXPECT_EQ(n1.refusal_of(2), refusal_kind::memory_full);
 }
 
-TEST_F(memory_limit_test, a_put_that_has_waited_until_its_deadline_was_not_applied) {
+TEST_F(memory_limit_test, a_put_that_waits_for_memory_past_its_deadline_is_refused_as_overloaded) {
   memory->indexed = 0;
   put(1, 7 * percent);
   apply();
@@ -273,7 +273,7 @@ TEST_F(memory_limit_test, a_put_that_has_waited_until_its_deadline_was_not_appli
   EXPECT_THAT(why_refused(2), HasSubstr("indexing"));
 }
 
-TEST_F(memory_limit_test, a_write_whose_copies_would_pass_the_limit_is_refused_alone) {
+TEST_F(memory_limit_test, a_write_too_large_for_the_free_memory_is_refused_without_an_alarm) {
   use(70);
   put(1, 5 * percent);
   put(2, 3 * percent);
@@ -283,11 +283,11 @@ TEST_F(memory_limit_test, a_write_whose_copies_would_pass_the_limit_is_refused_a
   EXPECT_FALSE(n1.ctx.facts.memory_alarm);
 }
 
-TEST_F(memory_limit_test, a_node_that_knows_no_members_yet_has_room) {
+TEST_F(memory_limit_test, the_write_budget_without_known_members_is_that_of_a_single_node) {
   EXPECT_EQ(n1.ctx.memory.room(0).bytes, n1.ctx.memory.room(1).bytes);
 }
 
-TEST_F(memory_limit_test, a_full_member_raises_the_alarm_and_a_stranger_does_not) {
+TEST_F(memory_limit_test, a_full_member_raises_the_alarm_and_a_non_member_does_not) {
   report("n9", 80, 100, true);
   EXPECT_FALSE(n1.ctx.facts.memory_alarm);
   report("n3", 80, 100, true);
@@ -298,7 +298,7 @@ TEST_F(memory_limit_test, a_full_member_raises_the_alarm_and_a_stranger_does_not
   EXPECT_FALSE(n1.ctx.facts.memory_alarm);
 }
 
-TEST_F(memory_limit_test, a_member_with_less_memory_gets_only_so_much_between_two_reports) {
+TEST_F(memory_limit_test, a_member_with_less_memory_limits_the_writes_between_its_reports) {
   report("n3", 35, 50, false);
   put(1, percent);
   apply();

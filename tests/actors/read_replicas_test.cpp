@@ -1,4 +1,4 @@
-// What a leader does about read replicas. They never answer here.
+// How a leader manages read replicas. The replicas in these tests never answer.
 
 #include "actors/raft/members/level_upgrade.hpp"
 #include "actors/raft/members/member_steps.hpp"
@@ -37,7 +37,7 @@ protected:
   member r1 = node_of("r1", {read_replica_mark, 1});
 };
 
-TEST_F(read_replicas, join_from_their_level_on_and_never_vote) {
+TEST_F(read_replicas, a_replica_joins_only_at_its_feature_level_and_cannot_be_promoted) {
   ctx.level = levels::read_replicas - 1;
   EXPECT_FALSE(joins(r1));
   ++ctx.level;
@@ -46,7 +46,7 @@ TEST_F(read_replicas, join_from_their_level_on_and_never_vote) {
   EXPECT_EQ(ctx.core->change_membership(raft::promote_learner{r1.id}, 0), raft::change_refusal::read_replica);
 }
 
-TEST_F(read_replicas, take_only_the_place_of_an_absent_one) {
+TEST_F(read_replicas, a_replica_replaces_only_a_disconnected_replica_with_the_same_id) {
   const auto learner = node_of("n2", {2, 2}), namesake = node_of("n2", {read_replica_mark, 2});
   ctx.core->change_membership(raft::add_learner{learner}, 0);
   group.settle();
@@ -63,13 +63,13 @@ TEST_F(read_replicas, take_only_the_place_of_an_absent_one) {
   EXPECT_TRUE(joins(r1));
 }
 
-TEST_F(read_replicas, leave_the_last_place_to_a_node_that_waits) {
+TEST_F(read_replicas, replicas_leave_the_last_member_slot_to_a_node_that_waits_to_join) {
   ctx.peers.joiner_changed({node_of("n2", {2, 2}), true});
   for (std::uint64_t place = 2; place <= raft::members_max; ++place)
     EXPECT_EQ(joins(node_of(std::to_string(place), {read_replica_mark, place})), place < raft::members_max);
 }
 
-TEST_F(read_replicas, move) {
+TEST_F(read_replicas, the_leader_records_the_new_address_of_a_replica) {
   ASSERT_TRUE(joins(r1));
   r1.peer_address = "elsewhere:7000";
   raft_group::connect(group.at("n1"), r1);
@@ -77,7 +77,7 @@ TEST_F(read_replicas, move) {
   EXPECT_TRUE(has(r1));
 }
 
-TEST_F(read_replicas, swap_their_addresses) {
+TEST_F(read_replicas, the_leader_records_the_addresses_of_two_replicas_that_swap_them) {
   auto r2 = node_of("r2", {read_replica_mark, 2});
   ASSERT_TRUE(joins(r1) && joins(r2));
   std::swap(r1.peer_address, r2.peer_address);
@@ -88,7 +88,7 @@ TEST_F(read_replicas, swap_their_addresses) {
   EXPECT_TRUE(has(r1) && has(r2));
 }
 
-/// With a read replica, or as a control with a learner that was added by hand.
+/// Runs each test with a read replica and, as a control, with a learner that an operator has added.
 class only_learners : public read_replicas, public testing::WithParamInterface<bool> {
 protected:
   void SetUp() override {
@@ -109,7 +109,7 @@ protected:
 };
 INSTANTIATE_TEST_SUITE_P(is_learner, only_learners, testing::Bool());
 
-TEST_P(only_learners, stay_after_a_long_absence) {
+TEST_P(only_learners, a_long_absence_removes_a_replica_but_not_a_learner) {
   group.pass(static_cast<unsigned>(ctx.options.read_replica_absence_ms / ctx.options.tick_ms));
   maintain();
   EXPECT_TRUE(has(r1));
@@ -118,21 +118,21 @@ TEST_P(only_learners, stay_after_a_long_absence) {
   EXPECT_EQ(has(r1), is_learner);
 }
 
-TEST_P(only_learners, stop_writes_when_full) {
+TEST_P(only_learners, a_learner_with_full_memory_stops_writes_but_a_replica_does_not) {
   peer_health full{false, 0, node_report{}};
   full.report->usage.memory.full = true;
   memory_space{ctx}.peer_reported(r1.id, full);
   EXPECT_EQ(ctx.memory_is_full(), is_learner);
 }
 
-TEST_P(only_learners, hold_up_an_upgrade) {
+TEST_P(only_learners, an_absent_learner_delays_an_upgrade_but_a_replica_does_not) {
   disk_space disk{ctx, snapshots};
   ctx.facts.applied = ctx.core->last_index();
   level_upgrade{ctx, disk}.advance();
   EXPECT_EQ(ctx.core->last_index() == ctx.facts.applied, is_learner);
 }
 
-TEST_P(only_learners, keep_a_log_that_is_larger_than_the_data) {
+TEST_P(only_learners, a_log_larger_than_the_data_is_kept_for_a_learner_but_not_for_a_replica) {
   ctx.log.space = UINT64_MAX;
   ctx.log.bytes = ctx.facts.logical_bytes = std::uint64_t{10} << 30;
   const auto newest = grow();
@@ -145,7 +145,7 @@ TEST_P(only_learners, keep_a_log_that_is_larger_than_the_data) {
   EXPECT_EQ(ctx.core->get_status().first_index == index_t{1}, is_learner);
 }
 
-TEST_P(only_learners, keep_a_snapshot_that_the_log_does_not_continue) {
+TEST_P(only_learners, an_outdated_snapshot_transfer_continues_for_a_learner_but_not_for_a_replica) {
   raft::snapshot_request asked;
   group.at("n1").on_output = [&](raft::output& out) {
     if (!out.snapshot_chunks.empty()) asked = out.snapshot_chunks.back();

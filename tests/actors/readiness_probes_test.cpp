@@ -52,7 +52,7 @@ TEST_F(readiness_probe, fails_on_a_node_that_has_never_caught_up) {
   EXPECT_FALSE(is_ready(1));
 }
 
-TEST_F(readiness_probe, passes_during_a_long_entry_until_the_node_is_seconds_behind) {
+TEST_F(readiness_probe, tolerates_a_slowly_applied_entry_until_the_lag_exceeds_its_limit) {
   EXPECT_TRUE(is_ready(0));
   ask(1);
   pass(400);

@@ -8,7 +8,7 @@ namespace {
 
 class readiness_test : public testing::Test {
 protected:
-  /// Empty: the request is let in.
+  /// Returns why a read is refused, or an empty string if it is admitted.
   static std::string why_not(const raft_context& ctx, const credentials& from) {
     const auto why = refuse_until_ready(ctx, {1, 5'000, read_request{get_query{"k", std::nullopt}}, from});
     return why ? why->detail : "";
@@ -24,7 +24,7 @@ protected:
   raft_context& ctx = group.at("n2").ctx;
 };
 
-TEST_F(readiness_test, a_new_cluster_is_ready_when_counters_and_ttls_work) {
+TEST_F(readiness_test, a_new_cluster_is_ready_only_after_its_feature_level_was_raised) {
   EXPECT_FALSE(is_ready());
   group.elect("n1");
   EXPECT_FALSE(is_ready());
@@ -35,7 +35,7 @@ TEST_F(readiness_test, a_new_cluster_is_ready_when_counters_and_ttls_work) {
   EXPECT_TRUE(is_ready());
 }
 
-TEST_F(readiness_test, a_held_level_or_an_older_member_is_no_reason_to_wait) {
+TEST_F(readiness_test, a_held_level_or_an_older_member_does_not_delay_readiness) {
   group.elect("n1");
   ctx.facts.level_held = true;
   EXPECT_TRUE(is_ready());

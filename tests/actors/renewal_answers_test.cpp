@@ -1,4 +1,4 @@
-// Which of the entries that wait to be applied a renewal passes, and which it waits for.
+// Which unapplied log entries the renewal of a lease has to wait for, and which it may overtake.
 
 #include "actors/raft/leases/renewal_answers.hpp"
 
@@ -42,7 +42,7 @@ protected:
     return answers.judge({id}, index_t{last}, *machine.access().rights_of(anonymous_caller), {});
   }
   bool waits(lease_id id) { return std::holds_alternative<renewal_answers::must_wait>(renew(id)); }
-  /// Whether an answer that passes the waiting entries is the one that the state gives after them.
+  /// Expects that an answer given before the waiting entries are applied equals the answer after them.
   void expect_answer_of_the_state(lease_id id) {
     const auto early = renew(id);
     apply_all();
@@ -68,7 +68,7 @@ protected:
   std::uint64_t last = 0;
 };
 
-TEST_F(renewal_answers_test, a_renewal_passes_the_entries_of_other_keys_and_leases) {
+TEST_F(renewal_answers_test, a_renewal_does_not_wait_for_entries_of_other_keys_and_leases) {
   commit(putting("records/1", "v"));
   commit(command_of({{}, {delete_range_operation{"records/", "records0"}}, {}}));
   commit(attaching("another lock", other));
@@ -106,7 +106,7 @@ TEST_F(renewal_answers_test, many_waiting_entries_are_examined_over_several_turn
   EXPECT_EQ(turns, 3);
 }
 
-TEST_F(renewal_answers_test, a_lease_that_is_unknown_may_be_the_one_that_a_waiting_grant_makes) {
+TEST_F(renewal_answers_test, a_renewal_of_an_unknown_lease_waits_for_an_unapplied_grant) {
   commit({{}, {}, grant_lease{{}, 500}});
   EXPECT_TRUE(waits(unknown));
   EXPECT_FALSE(waits(held));

@@ -18,7 +18,7 @@ constexpr std::size_t large = 100'000;
 constexpr std::size_t limit = std::size_t{64} << 20;
 using texts = std::vector<std::string>;
 
-/// The entries after `previous` up to `last`.
+/// Returns an append request with the entries after `previous` up to `last`.
 raft::append_request append(std::uint64_t previous, std::uint64_t last, std::size_t bytes = large,
                             std::uint64_t term = 2) {
   raft::append_request m{term_t{term}, index_t{previous}, term_t{1}, index_t{3}, 7, true, {}, 300'000};
@@ -55,7 +55,7 @@ class send_queue_test : public testing::Test {
 protected:
   /// Returns what leaves at once.
   texts add(peer_message m) { return texts_of(queue.add({std::move(m)}, levels::slices, 0).at_once); }
-  /// False: nothing waits.
+  /// Delivers the next slice. Returns false if nothing is queued.
   bool deliver_slice() {
     const auto slice = queue.next_slice(frames + 1, 0);
     if (!slice) return false;
@@ -77,7 +77,7 @@ protected:
   std::vector<peer_message> arrived;
 };
 
-TEST_F(send_queue_test, nothing_waits_below_the_level_of_slices) {
+TEST_F(send_queue_test, no_message_is_queued_below_the_feature_level_of_slices) {
   EXPECT_EQ(texts_of(queue.add({append(4, 5)}, levels::slices - 1, 0).at_once), texts{"after 4: 1"});
   EXPECT_EQ(drain(), texts{});
 }
@@ -89,13 +89,13 @@ TEST_F(send_queue_test, small_messages_leave_at_once_and_unchanged) {
   EXPECT_EQ(drain(), texts{});
 }
 
-TEST_F(send_queue_test, many_small_messages_wait_like_a_large_one) {
+TEST_F(send_queue_test, a_small_message_is_queued_if_the_pacing_window_is_full) {
   const auto sorted = queue.add({proposal(100)}, levels::slices, pacing_window::bytes_min);
   EXPECT_TRUE(sorted.at_once.empty());
   EXPECT_EQ(drain(), texts{"proposals"});
 }
 
-TEST_F(send_queue_test, an_append_that_waits_sends_its_round_and_its_promise_ahead) {
+TEST_F(send_queue_test, a_queued_append_is_preceded_by_a_heartbeat_with_its_round_and_promise) {
   const auto sorted = queue.add({append(4, 5)}, levels::slices, 0);
   ASSERT_EQ(sorted.at_once.size(), 1U);
   const raft::append_request ahead{term_t{2}, {}, {}, index_t{3}, 7, true, {}, 300'000};
@@ -106,7 +106,7 @@ TEST_F(send_queue_test, an_append_that_waits_sends_its_round_and_its_promise_ahe
   EXPECT_EQ(std::get<raft::message>(arrived.at(0)), raft::message{append(4, 5)});
 }
 
-TEST_F(send_queue_test, heartbeats_votes_and_answers_pass_and_the_rest_keeps_its_order) {
+TEST_F(send_queue_test, heartbeats_votes_and_responses_overtake_queued_entries_which_stay_in_order) {
   add(append(4, 5));
   EXPECT_EQ(add(append(5, 5)), texts{"after 0: 0"});
   EXPECT_EQ(add(append(5, 5)), texts{"after 0: 0"});
@@ -116,7 +116,7 @@ TEST_F(send_queue_test, heartbeats_votes_and_answers_pass_and_the_rest_keeps_its
   EXPECT_EQ(drain(), (texts{"after 4: 1", "after 5: 0", "after 5: 1"}));
 }
 
-TEST_F(send_queue_test, a_followers_answers_pass_what_it_forwards) {
+TEST_F(send_queue_test, a_followers_responses_overtake_its_queued_proposals) {
   EXPECT_EQ(add(proposal(large)), texts{});
   EXPECT_EQ(add(proposal(1)), texts{});
   EXPECT_EQ(add(raft::append_response{term_t{2}, true, index_t{4}, {}, {}, 7}), texts{"other"});
@@ -140,7 +140,7 @@ TEST_F(send_queue_test, entries_in_transit_are_left_out_of_a_repeated_probe) {
   EXPECT_EQ(drain(), texts{"after 4: 3"}) << "the follower has not taken the first copy";
 }
 
-TEST_F(send_queue_test, entries_of_another_term_are_not_left_out) {
+TEST_F(send_queue_test, entries_in_transit_are_sent_again_in_a_new_term) {
   add(append(4, 5));
   drain();
   add(append(4, 5, large, 3));
@@ -161,7 +161,7 @@ TEST_F(send_queue_test, a_chunk_in_transit_is_not_sent_again) {
   EXPECT_EQ(drain(), texts{"chunk 100000"}) << "the answer to the first copy came late";
 }
 
-TEST_F(send_queue_test, entries_that_the_core_has_given_up_are_dropped) {
+TEST_F(send_queue_test, an_append_at_an_earlier_index_drops_the_queued_later_entries) {
   add(append(8, 9));
   add(append(9, 10));
   deliver_slice();
@@ -221,7 +221,7 @@ transfer send_over(std::size_t bytes_per_ms, std::int64_t round_trip_ms) {
   }
 }
 
-TEST(pacing, fills_the_network_and_keeps_its_queue_short) {
+TEST(pacing, a_transfer_uses_the_bandwidth_and_delays_heartbeats_only_briefly) {
   for (const std::size_t megabits : {5U, 10U, 100U, 1'000U})
     for (const std::int64_t round_trip_ms : {1, 20, 45, 100}) {
       const auto done = send_over(megabits * 125, round_trip_ms);
@@ -232,7 +232,7 @@ TEST(pacing, fills_the_network_and_keeps_its_queue_short) {
     }
 }
 
-TEST(pacing, begins_small_again_after_a_pause) {
+TEST(pacing, the_window_shrinks_after_an_idle_period) {
   pacing_window window;
   window.acknowledged(10'000'000);
   window.time_passed(50);
@@ -243,7 +243,7 @@ TEST(pacing, begins_small_again_after_a_pause) {
   EXPECT_EQ(window.bytes(), pacing_window::bytes_min);
 }
 
-TEST(slices, a_batch_that_lacks_one_is_dropped) {
+TEST(slices, a_batch_with_a_missing_slice_is_dropped) {
   slice_joiner joiner;
   EXPECT_FALSE(joiner.add(encode_slice("abcdef", 0, 2), 6).value());
   EXPECT_FALSE(joiner.add(encode_slice("abcdef", 4, 2), 6).value());
@@ -252,7 +252,7 @@ TEST(slices, a_batch_that_lacks_one_is_dropped) {
   EXPECT_EQ(joiner.add(encode_slice("ghi", 1, 2), 6).value(), "ghi");
 }
 
-TEST(slices, invalid_ones_are_refused) {
+TEST(slices, truncated_and_oversized_slices_are_refused) {
   slice_joiner joiner;
   const auto slice = encode_slice("abcdef", 4, 2);
   for (std::size_t size = 0; size + 2 <= slice.size(); ++size)

@@ -33,7 +33,7 @@ std::string twice(std::string_view first, std::string_view second) {
   return marks_of(confirmed(hashed{second}.members, hashed{first}.result, hashed{second}.result));
 }
 
-TEST(verdicts, blame_those_outside_a_majority_of_the_voters) {
+TEST(verdicts, nodes_whose_hash_lacks_a_majority_of_the_voters_are_marked_as_differing) {
   EXPECT_EQ(marks_of(hashed{"aaa"}.result), "===");
   EXPECT_EQ(marks_of(hashed{"aba"}.result), "=d=");
   EXPECT_EQ(marks_of(hashed{"a--"}.result), "=--");
@@ -43,18 +43,18 @@ TEST(verdicts, blame_those_outside_a_majority_of_the_voters) {
   EXPECT_EQ(marks_of(hashed{"aab--"}.result), "ddd--");
 }
 
-TEST(verdicts, do_not_hold_a_quarantined_node_against_others) {
+TEST(verdicts, the_hash_of_a_quarantined_node_does_not_count_against_other_nodes) {
   EXPECT_EQ(marks_of(hashed{"a-b", "n2"}.result), "=-q");
   EXPECT_EQ(marks_of(hashed{"abc", "n2"}.result), "ddq");
   EXPECT_EQ(marks_of(hashed{"abb", "n2"}.result), "ddq");
 }
 
-TEST(verdicts, release_a_node_only_by_a_majority_of_the_others) {
+TEST(verdicts, a_quarantine_ends_only_if_a_majority_of_the_other_nodes_has_the_same_hash) {
   EXPECT_EQ(marks_of(hashed{"-aa", "n2"}.result), "-=q");
   EXPECT_EQ(marks_of(hashed{"aaa", "n2"}.result), "===");
 }
 
-TEST(verdicts, quarantine_only_a_node_that_a_majority_outvotes_twice) {
+TEST(verdicts, a_node_is_quarantined_only_if_a_majority_outvotes_it_twice) {
   EXPECT_EQ(twice("aab", "ccd"), "==q");
   EXPECT_EQ(twice("aaaB", "cccD"), "===q");
   EXPECT_EQ(twice("aab", "ccc"), "==d");

@@ -7,7 +7,7 @@ namespace {
 
 struct nothing {};
 
-TEST(waiting_callers, count_and_weight_are_bounded_and_return_with_the_answer) {
+TEST(waiting_callers, callers_are_bounded_in_count_and_weight_and_a_timeout_frees_their_share) {
   raft_group group{"n1"};
   auto& n1 = group.at("n1");
   waiting_callers<nothing> callers{n1.ctx, 2, 10};

@@ -5,7 +5,7 @@
 namespace troupe::test::watch_table_tests {
 namespace {
 
-TEST(watch_table, a_filter_tells_of_values_that_begin_and_cease_to_match) {
+TEST(watch_table, a_filtered_watch_reports_when_a_value_starts_and_stops_matching) {
   watched_state s;
   auto cheap = prefix_watch("p/", 1);
   cheap.filter = "price<20";
@@ -35,7 +35,7 @@ TEST(watch_table, a_filter_tells_of_values_that_begin_and_cease_to_match) {
   EXPECT_EQ(s.answer(2)->code, watch_outcome::bad_filter);
 }
 
-TEST(watch_table, filters_of_all_kinds_judge_each_value_by_itself) {
+TEST(watch_table, filters_match_each_value_independently_of_earlier_values) {
   watched_state s;
   const std::vector<std::pair<std::string, names>> filters{
       {"owner=ada", {"a"}}, {"-owner=ada", {"b", "c"}}, {"due>=2024-06-01", {"b"}}, {"has:due", {"a", "b"}}};
@@ -58,7 +58,7 @@ TEST(watch_table, filters_of_all_kinds_judge_each_value_by_itself) {
   }
 }
 
-TEST(watch_table, analyses_a_value_once_for_all_filters_whenever_their_watchers_come) {
+TEST(watch_table, a_value_is_analysed_once_for_all_filters_including_later_watches) {
   watched_state s;
   const auto filtered = [](std::uint64_t least, std::uint64_t from) {
     auto w = prefix_watch("item/", from);

@@ -33,7 +33,7 @@ result<std::vector<std::string>> read_records(const archive_access& from, const 
   }
 }
 
-TEST(object_names, say_what_an_object_holds) {
+TEST(object_names, a_name_encodes_cluster_indexes_revision_and_time_and_is_parsed_strictly) {
   const std::string name =
       "00000000000000010000000000000002/log/00000000000000000009-5-7-20270115T080000.250Z";
   EXPECT_EQ(sample.name(), name);
@@ -58,7 +58,7 @@ TEST(archived_objects, are_compressed_and_read_back_in_several_requests) {
   }
 }
 
-TEST(archived_objects, are_damaged_by_any_changed_missing_or_added_byte) {
+TEST(archived_objects, any_changed_missing_or_added_byte_is_reported_as_damage) {
   for (const auto& key : {std::optional<archive_key>{}, std::optional{key_of('k')}}) {
     target to;
     write_records(to.open(key), {"first", "second"});
@@ -88,7 +88,7 @@ std::string with_checksums(std::string bytes) {
   return bytes;
 }
 
-TEST(archived_objects, cannot_be_changed_without_their_key) {
+TEST(archived_objects, a_change_to_an_encrypted_object_is_detected_despite_valid_checksums) {
   target to;
   write_records(to.open(key_of('k')), {"first"});
   auto bytes = to.disk.content(path_of(sample));
@@ -97,7 +97,7 @@ TEST(archived_objects, cannot_be_changed_without_their_key) {
   EXPECT_THAT(read_records(to.open(key_of('k'))).error().detail, HasSubstr("changed after it was encrypted"));
 }
 
-TEST(archived_objects, say_what_is_wrong_with_a_key_a_name_or_a_version) {
+TEST(archived_objects, a_wrong_key_name_or_version_gets_a_specific_error) {
   target to;
   write_records(to.open(key_of('k')), {"first"});
   EXPECT_THAT(read_records(to.open()).error().detail, HasSubstr("is encrypted; give its key"));
@@ -115,7 +115,7 @@ TEST(archived_objects, say_what_is_wrong_with_a_key_a_name_or_a_version) {
   EXPECT_EQ(read_records(to.open()).error().code, errc::foreign);
 }
 
-TEST(archive_keys, survive_an_editor_and_are_long_enough) {
+TEST(archive_keys, a_key_file_may_have_a_byte_order_mark_and_line_end_but_not_a_short_key) {
   const std::string text = "0123456789abcdef0123456789abcdef";
   const auto id = archive_key::from_file(text)->id();
   EXPECT_EQ(archive_key::from_file("\xEF\xBB\xBF" + text + "\r\n")->id(), id);
@@ -125,7 +125,7 @@ TEST(archive_keys, survive_an_editor_and_are_long_enough) {
   EXPECT_FALSE(archive_key::from_file(std::string(40, '\n')));
 }
 
-TEST(spans, include_a_log_that_reaches_from_a_gap_past_a_full_backup) {
+TEST(spans, a_span_includes_a_log_object_that_begins_in_a_gap_before_its_full_backup) {
   const auto log = [](std::uint64_t first, std::uint64_t last) {
     return archived{{1, 2}, index_t{first}, index_t{last}, revision_t{last}, static_cast<std::int64_t>(last)};
   };
@@ -136,7 +136,7 @@ TEST(spans, include_a_log_that_reaches_from_a_gap_past_a_full_backup) {
   EXPECT_THAT(found, ElementsAre(std::pair{3, 6}, std::pair{10, 14}));
 }
 
-TEST(commit_times, stay_bounded_and_never_become_earlier) {
+TEST(commit_times, merged_commit_times_are_slightly_late_and_never_early) {
   commit_times times;
   constexpr std::uint64_t entries = 5 * commit_times::runs_max;
   for (std::uint64_t i = 1; i <= entries; ++i)

@@ -15,7 +15,7 @@ script gives_range(const std::string& range, const std::string& body) {
   return says(206, body, "Content-Range: bytes " + range + "\r\n");
 }
 
-TEST(s3_reads, ask_for_a_range) {
+TEST(s3_reads, a_read_requests_its_byte_range_and_may_pass_the_end_of_the_object) {
   scripted_bucket b{{gives_range("2-5/8", "2345"), gives_range("6-7/8", "67"), refuses(416, "InvalidRange")}};
   EXPECT_EQ(b.store().read("x", 2, 4).value(), "2345");
   EXPECT_EQ(b.store().read("x", 6, 4).value(), "67");
@@ -24,14 +24,14 @@ TEST(s3_reads, ask_for_a_range) {
   EXPECT_EQ(b.server.requests().at(2)["Range"], "bytes=8-9223372036854775806");
 }
 
-TEST(s3_reads, use_a_whole_object_only_from_its_beginning) {
+TEST(s3_reads, a_response_with_the_whole_object_is_accepted_only_at_offset_zero) {
   scripted_bucket b{{says(200, "0123456789")}};
   EXPECT_EQ(b.store().read("x", 0, 4).value(), "0123");
   EXPECT_EQ(b.store().read("x", 0, 20).value(), "0123456789");
   EXPECT_EQ(code_of(b.store().read("x", 4, 4)), errc::io_error);
 }
 
-TEST(s3_reads, refuse_another_range_and_a_false_end) {
+TEST(s3_reads, a_read_fails_if_the_response_has_another_range_or_is_cut_short) {
   for (const auto& wrong :
        {gives_range("1-4/8", "1234"), gives_range("0-1/8", "01"), gives_range("0-3/8", "01"),
         says(206, "0123"), sends({"HTTP/1.1 200 OK\r\n\r\n01", true})}) {
@@ -45,7 +45,7 @@ TEST(s3_reads, are_repeated_if_the_body_breaks_off) {
   EXPECT_EQ(b.store().read("x", 0, 4).value(), "0123");
 }
 
-TEST(s3_reads, return_an_object_that_looks_like_an_error) {
+TEST(s3_reads, an_object_whose_content_looks_like_an_s3_error_is_returned_as_data) {
   scripted_bucket b{{refuses(200, "NoSuchKey")}};
   EXPECT_THAT(b.store().read("x", 0, 100).value(), HasSubstr("NoSuchKey"));
 }
@@ -61,7 +61,7 @@ script gives_page(const std::string& content) {
 const std::string encoded = element("EncodingType", "url");
 const std::string truncated = element("IsTruncated", "true");
 
-TEST(s3_listings, follow_the_pages) {
+TEST(s3_listings, a_listing_follows_continuation_tokens_and_decodes_keys) {
   scripted_bucket b{{gives_page(entry("p/d/b+%2B%C3%BC", "5000000000") + entry("p/d/c/") + encoded +
                                 truncated + element("NextContinuationToken", "t+/=")),
                      gives_page(truncated + element("NextContinuationToken", "u")),
@@ -74,7 +74,7 @@ TEST(s3_listings, follow_the_pages) {
                           "GET /bucket?continuation-token=u&" + query));
 }
 
-TEST(s3_listings, fail_rather_than_seem_shorter) {
+TEST(s3_listings, a_malformed_page_fails_the_listing_instead_of_shortening_it) {
   std::string deep;
   for (int level = 0; level < 100; ++level)
     deep = element("a", deep);
@@ -96,7 +96,7 @@ script gives_uploads(const std::string& key, const std::string& id, const std::s
                            element("Upload", element("Key", key) + element("UploadId", id)) + rest));
 }
 
-TEST(s3_listings, find_the_unfinished_uploads) {
+TEST(s3_listings, unfinished_uploads_on_all_pages_are_aborted) {
   scripted_bucket b{
       {gives_uploads("p/d/a+", "1",
                      truncated + element("NextKeyMarker", "p/d/a+") + element("NextUploadIdMarker", "1")),
@@ -108,7 +108,7 @@ TEST(s3_listings, find_the_unfinished_uploads) {
                           "DELETE /bucket/p/d/a%2B?uploadId=1", "DELETE /bucket/p/d/b?uploadId=2"));
 }
 
-TEST(s3_listings, find_the_own_uploads_of_a_server_that_knows_no_prefixes) {
+TEST(s3_listings, only_own_uploads_are_aborted_if_the_server_cannot_list_by_prefix) {
   const auto foreign = element("Upload", element("Key", "p/dd") + element("UploadId", "2"));
   scripted_bucket b{
       {says(200, "<ListMultipartUploadsResult/>"), gives_uploads("p/d/a", "1", foreign), says(204)}};
@@ -117,7 +117,7 @@ TEST(s3_listings, find_the_own_uploads_of_a_server_that_knows_no_prefixes) {
               ElementsAre(testing::_, "GET /bucket?prefix=&uploads=", "DELETE /bucket/p/d/a?uploadId=1"));
 }
 
-TEST(s3_listings, abort_nothing_elsewhere_or_without_an_id) {
+TEST(s3_listings, a_listed_upload_outside_the_prefix_or_without_an_id_fails_the_cleanup) {
   for (const auto& wrong : {gives_uploads("other/a", "1"), gives_uploads("p/a", "")}) {
     scripted_bucket b{{wrong}};
     EXPECT_EQ(code_of(b.store().remove_unfinished("")), errc::io_error);
@@ -145,7 +145,7 @@ script completes() {
 
 const std::string abort_line = "DELETE /bucket/p/x?uploadId=i%2Fd";
 
-TEST(s3_uploads, are_one_put_up_to_the_size_of_a_part) {
+TEST(s3_uploads, an_object_up_to_the_part_size_is_uploaded_with_one_put) {
   scripted_bucket b{{says(200)}};
   EXPECT_EQ(outcome(put(b.store(), "")), "ok");
   EXPECT_EQ(outcome(put(b.store(), {"a\0cd", 4})), "ok");
@@ -155,7 +155,7 @@ TEST(s3_uploads, are_one_put_up_to_the_size_of_a_part) {
   EXPECT_EQ(b.server.requests().at(1).body(), std::string("a\0cd", 4));
 }
 
-TEST(s3_uploads, send_parts_and_repeat_one_that_fails) {
+TEST(s3_uploads, a_multipart_upload_retries_a_failed_part) {
   scripted_bucket b{{creates(), takes_part("\"a&\""), says(500), takes_part("b"), completes()}};
   EXPECT_EQ(outcome(put(b.store(), "01234567")), "ok");
   EXPECT_THAT(b.server.lines(),
@@ -169,13 +169,13 @@ TEST(s3_uploads, send_parts_and_repeat_one_that_fails) {
                                            "<Part><PartNumber>2</PartNumber><ETag>b</ETag></Part>"));
 }
 
-TEST(s3_uploads, accept_the_root_that_rclone_sends) {
+TEST(s3_uploads, a_multipart_upload_accepts_the_xml_root_element_of_rclone) {
   scripted_bucket b{{says(200, element("InitiateMultipartUpload", element("UploadId", "1"))), takes_part(),
                      takes_part(), completes()}};
   EXPECT_EQ(outcome(put(b.store(), "01234")), "ok");
 }
 
-TEST(s3_uploads, have_checksums_and_ask_for_encryption_where_they_create_the_object) {
+TEST(s3_uploads, bodies_have_checksums_and_only_creating_requests_have_encryption_headers) {
   scripted_bucket b{{says(200), creates(), takes_part(), takes_part(), completes()}};
   b.options.encryption = "aws:kms";
   b.options.kms_key = "alias/backups";
@@ -190,7 +190,7 @@ TEST(s3_uploads, have_checksums_and_ask_for_encryption_where_they_create_the_obj
   }
 }
 
-TEST(s3_uploads, have_parts_that_hold_the_expected_size) {
+TEST(s3_uploads, the_part_size_grows_so_that_a_large_object_fits_the_part_limit) {
   constexpr std::uint64_t tebibyte = std::uint64_t{1} << 40;
   EXPECT_EQ(s3_part_bytes(s3_limits{}.part_bytes, 0), s3_limits{}.part_bytes);
   EXPECT_GT(s3_part_bytes(s3_limits{}.part_bytes, tebibyte) * s3_parts_max, tebibyte);
@@ -203,20 +203,20 @@ TEST(s3_uploads, are_aborted_when_abandoned) {
   EXPECT_EQ(b.server.lines().back(), abort_line);
 }
 
-TEST(s3_uploads, repeat_a_completion_that_fails_inside_a_200) {
+TEST(s3_uploads, a_completion_with_a_transient_error_in_a_200_response_is_retried) {
   scripted_bucket b{
       {creates(), takes_part(), takes_part(), refuses(200, "InternalError"), says(200, "  "), completes()}};
   EXPECT_EQ(outcome(put(b.store(), "01234")), "ok");
   EXPECT_EQ(b.pauses.size(), 2U);
 }
 
-TEST(s3_uploads, report_a_lasting_error_inside_a_200) {
+TEST(s3_uploads, a_completion_with_a_permanent_error_in_a_200_response_aborts_the_upload) {
   scripted_bucket b{{creates(), takes_part(), takes_part(), refuses(200, "InvalidPart"), says(204)}};
   EXPECT_THAT(outcome(put(b.store(), "01234")), HasSubstr("InvalidPart"));
   EXPECT_EQ(b.server.lines().at(4), abort_line);
 }
 
-TEST(s3_uploads, know_their_object_after_a_lost_answer) {
+TEST(s3_uploads, after_a_lost_completion_response_an_upload_succeeds_only_if_the_object_is_its_own) {
   for (const bool is_own : {true, false}) {
     const std::string name = "x-amz-meta-troupe-upload";
     std::string mark;

@@ -17,7 +17,7 @@ using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
 
-/// The URL of the object "x", and the region.
+/// Returns the URL of the object "x" and the region, or the error.
 std::string located(s3_options options, const variables& set = {}) {
   options.variable = looks_up(set);
   const auto at = locate_bucket(options);
@@ -42,7 +42,7 @@ TEST(s3_locations, prefer_options_to_variables) {
   EXPECT_EQ(located({"s3://b", "https://a", "ra", "host"}, set), "https://b.a/x ra");
 }
 
-TEST(s3_locations, are_refused_with_the_setting_and_without_its_value) {
+TEST(s3_locations, an_invalid_setting_is_named_in_the_error_without_its_value) {
   for (const auto* url : {"", "b/p", "https://b", "s3://", "s3:///p", "s3://u:hidden@b", "s3://..",
                           "s3://b?x", "s3://b/../p", "s3://b/\n", "s3://b/\xff"})
     EXPECT_THAT(located({url}), AllOf(StartsWith("target: "), Not(HasSubstr("hidden")))) << url;
@@ -64,7 +64,7 @@ protected:
 
   void save(const std::string& text) const { std::ofstream{path} << text; }
 
-  /// "ID SECRET TOKEN", or the error.
+  /// Returns the credentials as "ID SECRET TOKEN", or the error.
   static std::string found(const std::string& file, const variables& set = {}) {
     auto source =
         s3_credential_source::open({.url = "", .credentials_file = file, .variable = looks_up(set)}, {});
@@ -80,7 +80,7 @@ protected:
   std::string path = testing::TempDir() + "troupe-s3-credentials-" + std::to_string(::getpid());
 };
 
-TEST_F(s3_credential_files, are_read_as_people_save_them) {
+TEST_F(s3_credential_files, the_parser_accepts_profiles_comments_crlf_and_a_byte_order_mark) {
   save("\xef\xbb\xbf# keys\r\n[default] ; main\r\n  AWS_ACCESS_KEY_ID = id # old\r\n\r\n"
        "aws_secret_access_key=a#b=\r\n[profile other]\r\naws_access_key_id: id2\r\n"
        "aws_secret_access_key = s2\r\naws_session_token = t==");
@@ -91,7 +91,7 @@ TEST_F(s3_credential_files, are_read_as_people_save_them) {
   EXPECT_THAT(found(path), HasSubstr("without quotes"));
 }
 
-TEST_F(s3_credential_files, come_before_or_after_the_variables) {
+TEST_F(s3_credential_files, the_configured_file_overrides_key_variables_which_override_the_shared_file) {
   save(profile("file"));
   variables set{{"AWS_SHARED_CREDENTIALS_FILE", path}};
   EXPECT_EQ(found("", set), "file hidden ");
@@ -105,7 +105,7 @@ TEST_F(s3_credential_files, come_before_or_after_the_variables) {
   EXPECT_THAT(found(""), StartsWith("no credentials"));
 }
 
-TEST_F(s3_credential_files, are_never_quoted) {
+TEST_F(s3_credential_files, errors_never_quote_the_content_of_the_file) {
   EXPECT_THAT(found(path), StartsWith("s3_credentials_file: " + path));
   for (const auto& text : std::vector<std::string>{
            "hidden", "[hidden", "[hidden]", "[default]\nhidden=", "hidden\xff", profile("hidden id"), ""}) {

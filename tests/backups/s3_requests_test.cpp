@@ -48,7 +48,7 @@ TEST(s3_requests, encode_the_prefix_and_share_a_connection) {
   EXPECT_EQ(b.server.connections(), 1);
 }
 
-TEST(s3_requests, name_the_bucket_in_the_host) {
+TEST(s3_requests, host_addressing_puts_the_bucket_into_the_host_name) {
   scripted_bucket b{{says(204), says(200, "<ListBucketResult/>")}};
   // libcurl resolves the names under localhost by itself.
   b.options.endpoint = "http://localhost:" + b.server.port();
@@ -71,7 +71,7 @@ TEST(s3_requests, ignore_proxy_variables) {
   EXPECT_EQ(proxy.connections(), 0);
 }
 
-TEST(s3_requests, are_repeated_after_passing_failures) {
+TEST(s3_requests, a_request_is_retried_after_a_transient_failure) {
   for (const auto& failure : {says(500), says(502, "<html>"), refuses(503, "SlowDown"), says(504), says(429),
                               refuses(400, "RequestTimeout"), hangs_up()}) {
     scripted_bucket b{{failure, says(204)}};
@@ -80,7 +80,7 @@ TEST(s3_requests, are_repeated_after_passing_failures) {
   }
 }
 
-TEST(s3_requests, pause_randomly_within_growing_bounds) {
+TEST(s3_requests, retries_use_exponential_backoff_with_jitter) {
   scripted_bucket b{{refuses(503, "SlowDown", "Wait.")}};
   for (int call = 0; call < 40; ++call)
     ASSERT_EQ(outcome(b.store().remove("x")),
@@ -92,7 +92,7 @@ TEST(s3_requests, pause_randomly_within_growing_bounds) {
   EXPECT_GT(std::set(b.pauses.begin(), b.pauses.end()).size(), 3U);
 }
 
-TEST(s3_requests, are_not_repeated_after_refusals) {
+TEST(s3_requests, a_request_is_not_retried_after_a_permanent_error) {
   const std::pair<script, errc> refusals[] = {{refuses(403, "AccessDenied"), errc::inaccessible},
                                               {refuses(400, "ExpiredToken"), errc::inaccessible},
                                               {refuses(404, "NoSuchBucket"), errc::inaccessible},
@@ -107,7 +107,7 @@ TEST(s3_requests, are_not_repeated_after_refusals) {
   }
 }
 
-TEST(s3_requests, take_the_time_of_a_server_that_refuses_theirs) {
+TEST(s3_requests, requests_use_the_time_of_the_server_after_a_clock_skew_error) {
   scripted_bucket b{{says(403, element("Error", element("Code", "RequestTimeTooSkewed")),
                           "Date: Sat, 03 Feb 2001 04:00:00 GMT\r\n"),
                      says(204)}};
@@ -116,7 +116,7 @@ TEST(s3_requests, take_the_time_of_a_server_that_refuses_theirs) {
   EXPECT_EQ(b.server.requests().at(2)["x-amz-date"].substr(0, 11), "20010203T04");
 }
 
-TEST(s3_requests, follow_no_redirect_and_name_the_region) {
+TEST(s3_requests, a_redirect_is_not_followed_and_the_error_names_the_region) {
   const service other{{says(204)}};
   const auto location = "Location: http://127.0.0.1:" + other.port() + "/\r\n";
   scripted_bucket b{
@@ -129,7 +129,7 @@ TEST(s3_requests, follow_no_redirect_and_name_the_region) {
   EXPECT_EQ(other.connections(), 0);
 }
 
-TEST(s3_requests, hide_credentials_that_the_server_repeats) {
+TEST(s3_requests, errors_mask_credentials_that_the_server_echoes) {
   scripted_bucket b{{refuses(403, "Denied",
                              "id KEYID0123456789, short KEYID0123, secret very/secret+0123,\n"
                              "token session%2Ftoken%2Bof%3Dtoday\xc2\x9b."),
@@ -140,7 +140,7 @@ TEST(s3_requests, hide_credentials_that_the_server_repeats) {
   EXPECT_THAT(outcome(b.store().remove("x")), EndsWith("status 403"));
 }
 
-TEST(s3_requests, bound_the_answer) {
+TEST(s3_requests, oversized_response_bodies_and_headers_are_refused) {
   const std::string blanks(9 << 20, ' ');
   scripted_bucket b{{says(200, element("ListBucketResult", blanks)), says(403, blanks),
                      says(204, "", "Long: " + blanks.substr(0, 70'000) + "x\r\n")}};
@@ -149,13 +149,13 @@ TEST(s3_requests, bound_the_answer) {
   EXPECT_THAT(outcome(b.store().remove("x")), HasSubstr("headers of the answer are too long"));
 }
 
-TEST(s3_requests, end_when_nothing_moves) {
+TEST(s3_requests, a_stalled_request_times_out) {
   scripted_bucket b{{is_silent()}};
   b.options.limits = {.stall_timeout = 20ms, .attempts = 2};
   EXPECT_THAT(outcome(b.store().remove("x")), EndsWith("no byte has moved for 20 ms (2 attempts)"));
 }
 
-TEST(s3_requests, end_when_cancelled) {
+TEST(s3_requests, cancellation_ends_a_running_request) {
   scripted_bucket b{{is_silent(), says(204)}};
   bool may_cancel = true;
   b.options.cancelled = [&] { return may_cancel && !b.server.requests().empty(); };
@@ -166,7 +166,7 @@ TEST(s3_requests, end_when_cancelled) {
   EXPECT_EQ(outcome(b.store().remove("x")), "ok");
 }
 
-TEST(s3_requests, end_when_cancelled_in_a_pause) {
+TEST(s3_requests, cancellation_ends_the_pause_between_retries) {
   scripted_bucket b{{says(503)}};
   const auto begin = std::chrono::steady_clock::now();
   b.options.pause = {};

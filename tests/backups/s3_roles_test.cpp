@@ -14,7 +14,7 @@ using testing::ElementsAre;
 using testing::EndsWith;
 using testing::HasSubstr;
 
-/// The variables have keys too, and name the scripted service for both kinds of roles.
+/// A bucket whose environment has static keys, and names the scripted service for both kinds of roles.
 struct bucket_with_role : scripted_bucket {
   bucket_with_role(const char* role, std::deque<script> of_issuer, std::deque<script> of_bucket = {says(204)})
       : scripted_bucket(std::move(of_bucket)), issuer(std::move(of_issuer)) {
@@ -32,7 +32,7 @@ struct bucket_with_role : scripted_bucket {
     std::filesystem::remove(token_file, ignored);
   }
 
-  /// The session token of a request, or its error.
+  /// Makes a request, and returns the session token that it used, or its error.
   std::string token_used() {
     const auto done = store().remove("x");
     return done ? std::string{server.requests().back()["x-amz-security-token"]} : outcome(done);
@@ -49,13 +49,13 @@ script grants(const std::string& token) {
                            element("AssumeRoleWithWebIdentityResult", element("Credentials", keys))));
 }
 
-TEST(s3_roles, are_not_asked_for_without_the_setting) {
+TEST(s3_roles, no_role_credentials_are_requested_unless_a_role_is_configured) {
   bucket_with_role b{"", {grants("one")}};
   EXPECT_EQ(b.token_used(), test_keys.at("AWS_SESSION_TOKEN"));
   EXPECT_EQ(b.issuer.connections(), 0);
 }
 
-TEST(s3_roles, of_a_web_identity_are_kept_until_the_bucket_refuses_them) {
+TEST(s3_roles, web_identity_credentials_are_reused_until_the_bucket_refuses_them) {
   bucket_with_role b{"web_identity",
                      {says(503), grants("one"), grants("two")},
                      {says(204), says(204), refuses(400, "ExpiredToken"), says(204)}};
@@ -68,21 +68,21 @@ TEST(s3_roles, of_a_web_identity_are_kept_until_the_bucket_refuses_them) {
             "RoleSessionName=troupe&Version=2011-06-15&WebIdentityToken=second.identity");
 }
 
-TEST(s3_roles, are_renewed_when_due_and_outlast_an_outage_of_their_service) {
+TEST(s3_roles, credentials_are_renewed_when_due_and_kept_if_the_renewal_fails) {
   bucket_with_role b{"web_identity", {grants("one"), says(500), grants("a\nb"), grants("two")}};
   b.options.limits.role_renewal = {};
   for (const auto* token : {"one", "one", "one", "two"})
     EXPECT_EQ(b.token_used(), token);
 }
 
-TEST(s3_roles, name_a_refusal_without_the_identity) {
+TEST(s3_roles, a_refusal_of_the_role_is_reported_with_the_identity_token_masked) {
   const auto why = element("Code", "AccessDenied") + element("Message", "not first.identity");
   bucket_with_role b{"web_identity", {says(403, element("ErrorResponse", element("Error", why)))}};
   EXPECT_THAT(b.token_used(), EndsWith("status 403, AccessDenied: not ***"));
   EXPECT_EQ(b.server.connections(), 0);
 }
 
-TEST(s3_roles, of_an_instance_come_from_a_session_with_the_metadata_service) {
+TEST(s3_roles, instance_credentials_are_fetched_with_a_metadata_session_token) {
   bucket_with_role b{
       "instance",
       {says(200, "session=="), says(200, "node\n"),

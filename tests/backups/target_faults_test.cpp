@@ -1,4 +1,4 @@
-// Whatever a target does, nothing succeeds with less than it reports.
+// Whichever call of a backup target fails, no upload, check or restore reports success for missing data.
 
 #include "tests/backups/leader.hpp"
 #include "tests/seed.hpp"
@@ -11,11 +11,12 @@ using namespace test;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-/// A call that hangs ends with errc::unavailable, and may have taken effect. No code: it does too little.
+/// The faults to inject. With errc::unavailable the call takes effect although it fails, as after a timeout.
+/// With std::nullopt it succeeds, but drops an upload or shortens its result.
 const std::array<std::optional<errc>, 6> faults{errc::io_error,  errc::unavailable, errc::inaccessible,
                                                 errc::disk_full, errc::not_found,   std::nullopt};
 
-/// One of its calls goes wrong.
+/// An object store that injects a fault into its nth call.
 struct faulty_store final : object_store {
   struct upload final : object_upload {
     upload(faulty_store& of, std::unique_ptr<object_upload> to) : store(of), real(std::move(to)) {}
@@ -67,7 +68,7 @@ struct faulty_store final : object_store {
   std::mt19937_64& random;
 };
 
-/// Each report of the uploader is true when it is made.
+/// Writes and uploads, and expects that whatever the uploader reports as archived can be restored at once.
 void write_and_upload(leader& l, target& to) {
   for (int round = 0; round < 9; ++round) {
     if (round % 4 != 2) l.put("key" + std::to_string(round));
@@ -95,7 +96,7 @@ void verify_and_restore(leader& l, const std::shared_ptr<faulty_store>& store) {
     }
 }
 
-TEST(target_faults, at_any_call_make_nothing_succeed_with_less_than_it_reports) {
+TEST(target_faults, upload_check_and_restore_never_report_false_success_if_a_target_call_fails) {
   std::mt19937_64 random{test_seed()};
   for (const auto fault : faults)
     for (int nth = 1; !HasFailure(); ++nth) {
@@ -121,7 +122,7 @@ protected:
   leader l{to};
 };
 
-TEST_F(directory_faults, fail_the_listing) {
+TEST_F(directory_faults, a_listing_fails_if_a_subdirectory_cannot_be_read) {
   for (const auto code : {errc::io_error, errc::inaccessible})
     for (const auto* directory : {"/log", "/full"}) {
       to.disk.fail(file_op::list, 1, code, false, directory);
@@ -130,7 +131,7 @@ TEST_F(directory_faults, fail_the_listing) {
     }
 }
 
-TEST_F(directory_faults, of_foreign_files_do_not_matter) {
+TEST_F(directory_faults, unreadable_foreign_files_disturb_neither_listing_nor_upload) {
   const auto before = to.archive().objects;
   const auto own = "/target/" + before.front().cluster.to_string();
   to.disk.make_folder("/target/foreign directory").value();
@@ -145,13 +146,13 @@ TEST_F(directory_faults, of_foreign_files_do_not_matter) {
   EXPECT_THAT(l.core->take_events().warnings, ElementsAre());
 }
 
-TEST_F(directory_faults, make_a_listed_object_that_is_gone_a_problem) {
+TEST_F(directory_faults, a_check_reports_a_listed_object_that_has_disappeared) {
   auto archive = to.archive();
   to.disk.remove("/target/" + archive.objects.back().name()).value();
   EXPECT_THAT(check_live_archive(archive)->problems, ElementsAre(HasSubstr(archive.objects.back().name())));
 }
 
-TEST_F(directory_faults, that_empty_an_object_are_repaired) {
+TEST_F(directory_faults, a_restarted_uploader_repairs_an_emptied_log_object) {
   const auto emptied = to.archive().objects.back();
   l.put("b");
   l.upload();
@@ -161,7 +162,7 @@ TEST_F(directory_faults, that_empty_an_object_are_repaired) {
   EXPECT_EQ(restore_moment(to.archive(), {}).value().state.applied(), l.state.applied());
 }
 
-TEST_F(directory_faults, do_not_include_what_retention_removes_during_a_check) {
+TEST_F(directory_faults, a_live_check_ignores_objects_that_retention_removes_meanwhile) {
   auto archive = to.archive();
   for (int i = 0; i < 5; ++i) {
     l.pass(usual_options.every_ms);
@@ -171,7 +172,7 @@ TEST_F(directory_faults, do_not_include_what_retention_removes_during_a_check) {
   EXPECT_THAT(check_live_archive(archive)->problems, ElementsAre());
 }
 
-TEST_F(directory_faults, in_removals_are_reported_until_one_succeeds) {
+TEST_F(directory_faults, failed_removals_are_reported_until_one_succeeds) {
   for (const bool idle : {true, false}) {
     const auto round = [&] {
       if (!idle) l.put("a");

@@ -33,7 +33,7 @@ TEST(uploader, makes_every_revision_restorable_across_leaders_and_feature_levels
   EXPECT_EQ(restore_moment(to.archive(), {})->state.level(), feature_level_newest);
 }
 
-TEST(uploader, keeps_one_object_for_the_time_in_which_nothing_happened) {
+TEST(uploader, an_idle_period_is_recorded_in_a_single_object) {
   target to;
   leader l{to};
   l.upload();
@@ -47,7 +47,7 @@ TEST(uploader, keeps_one_object_for_the_time_in_which_nothing_happened) {
               HasSubstr("It reaches from"));
 }
 
-TEST(uploader, dates_an_idle_archive_seldom_and_a_write_at_once) {
+TEST(uploader, an_idle_archive_is_dated_at_intervals_and_a_write_at_once) {
   target to;
   leader l{to};
   l.restart_with(to.open(), {usual_options.every_ms, usual_options.keep_ms, 2'000});
@@ -66,7 +66,7 @@ upload_order last_order_of(const leader& l) {
   return order;
 }
 
-TEST(uploader, ends_with_the_full_backup_that_its_last_entries_need) {
+TEST(uploader, the_final_upload_fails_until_a_full_backup_exists) {
   target to;
   leader l{to};
   EXPECT_THAT(l.core->finish(last_order_of(l)).error().detail, HasSubstr("needs a full backup"));
@@ -76,7 +76,7 @@ TEST(uploader, ends_with_the_full_backup_that_its_last_entries_need) {
   expect_restored(l, to.archive(), 1);
 }
 
-TEST(uploader, ends_without_an_upload_if_its_successor_was_quicker) {
+TEST(uploader, the_final_upload_is_skipped_if_the_next_leader_has_uploaded_its_entries) {
   target to;
   leader l{to};
   l.upload();
@@ -91,7 +91,7 @@ TEST(uploader, ends_without_an_upload_if_its_successor_was_quicker) {
   EXPECT_EQ(to.archive().objects, objects);
 }
 
-TEST(uploader, does_no_harm_beside_a_deposed_one) {
+TEST(uploader, a_late_upload_of_a_deposed_leader_leaves_the_archive_valid) {
   target to;
   leader l{to};
   l.upload();
@@ -153,7 +153,7 @@ TEST(uploader, begins_a_new_span_after_a_gap) {
   EXPECT_EQ(restore_moment(to.archive(), {.revision = revision_t{2}}).error().code, errc::not_found);
 }
 
-TEST(uploader, notices_an_emptied_target) {
+TEST(uploader, an_emptied_target_gets_a_new_full_backup) {
   target to;
   leader l{to};
   l.upload();
@@ -164,7 +164,7 @@ TEST(uploader, notices_an_emptied_target) {
   expect_restored(l, to.archive(), 1);
 }
 
-TEST(uploader, leaves_space_on_the_disk_of_the_target) {
+TEST(uploader, an_upload_is_refused_if_the_disk_of_the_target_is_nearly_full) {
   target to;
   leader l{to};
   l.upload();
@@ -209,7 +209,7 @@ TEST(uploader, does_not_mix_encrypted_and_plain_objects) {
   }
 }
 
-TEST(uploader, makes_the_full_backup_for_a_new_key_that_its_predecessor_has_not) {
+TEST(uploader, a_new_leader_makes_the_full_backup_that_is_still_missing_after_a_key_change) {
   target to;
   leader l{to, key_of('a')};
   l.upload();
@@ -283,7 +283,7 @@ TEST(uploader, leaves_another_cluster_in_the_target_alone) {
   EXPECT_EQ(to.archive().objects.back(), before);
 }
 
-/// Ten full backups, a minute apart, with retention after each.
+/// Makes ten full backups, a minute apart, and lets retention run after each.
 void fill_for_ten_minutes(
     leader& l, const std::function<void(int)>& after_each = [](int) {}) {
   for (int minute = 0; minute < 10; ++minute) {
@@ -333,7 +333,7 @@ revision_t revision_at(target& to, std::int64_t unix_ms) {
   return restore_moment(to.archive(), {.unix_ms = unix_ms}).value().state.revision();
 }
 
-TEST(moments, lie_between_the_commits) {
+TEST(moments, a_restore_to_a_time_includes_exactly_the_commits_up_to_that_time) {
   target to;
   leader l{to};
   l.upload();
@@ -347,7 +347,7 @@ TEST(moments, lie_between_the_commits) {
   EXPECT_EQ(restore_moment(to.archive(), {.unix_ms = first_ms - 1}).error().code, errc::not_found);
 }
 
-TEST(moments, of_a_revision_include_the_later_entries_that_change_no_key) {
+TEST(moments, a_restore_to_a_revision_includes_the_following_entries_that_change_no_key) {
   target to;
   leader l{to};
   l.upload();
@@ -359,7 +359,7 @@ TEST(moments, of_a_revision_include_the_later_entries_that_change_no_key) {
   EXPECT_EQ(restore_moment(to.archive(), {.revision = revision_t{1}})->state.applied(), last);
 }
 
-TEST(moments, of_a_revision_survive_damage_after_it) {
+TEST(moments, a_restore_to_a_revision_succeeds_with_a_warning_if_a_later_object_is_damaged) {
   target to;
   leader l{to};
   l.upload();
@@ -373,7 +373,7 @@ TEST(moments, of_a_revision_survive_damage_after_it) {
   EXPECT_EQ(restore_moment(to.archive(), {.revision = revision_t{2}}).error().code, errc::corrupt);
 }
 
-TEST(moments, of_entries_that_waited_while_no_node_ran_are_those_of_their_commit) {
+TEST(moments, entries_uploaded_after_an_outage_keep_their_commit_times) {
   target to;
   leader l{to};
   l.upload();
@@ -389,7 +389,7 @@ TEST(moments, of_entries_that_waited_while_no_node_ran_are_those_of_their_commit
   EXPECT_EQ(revision_at(to, l.unix_ms - 1), revision_t{2});
 }
 
-TEST(archive_checks, find_a_full_backup_that_the_log_does_not_lead_to) {
+TEST(archive_checks, a_check_reports_a_full_backup_that_differs_from_the_replayed_log) {
   target to;
   leader l{to};
   l.upload();

@@ -12,7 +12,7 @@ using ::testing::HasSubstr;
 
 constexpr std::int64_t hour_ms = 3'600'000;
 
-TEST(wrong_clocks, hide_no_later_write_and_add_none_to_earlier_moments) {
+TEST(wrong_clocks, a_restore_to_a_time_before_or_after_a_clock_error_has_the_right_writes) {
   for (const auto error_ms : {hour_ms, -hour_ms, std::int64_t{5'000}})
     for (const unsigned uploads : {0, 1, 2, 3, 4, 5, 6, 7}) {
       SCOPED_TRACE(std::to_string(error_ms) + " ms, uploads " + std::to_string(uploads));
@@ -52,7 +52,7 @@ protected:
   leader l{to};
 };
 
-TEST_F(corrected_clocks, date_an_idle_archive_again_with_one_full_backup) {
+TEST_F(corrected_clocks, an_idle_archive_gets_the_corrected_time_and_one_more_full_backup) {
   for (int i = 0; i < 5; ++i) {
     l.pass(1'000);
     EXPECT_EQ(l.upload().newest.value().unix_ms, l.unix_ms);
@@ -60,13 +60,13 @@ TEST_F(corrected_clocks, date_an_idle_archive_again_with_one_full_backup) {
   EXPECT_EQ(to.full_backups().size(), 2U);
 }
 
-TEST_F(corrected_clocks, let_the_first_full_backup_serve_the_moments_before_its_date) {
+TEST_F(corrected_clocks, a_restore_can_use_a_first_full_backup_that_is_dated_in_the_future) {
   l.put("b");
   l.core->carry_out(l.order());
   EXPECT_EQ(restore_moment(to.archive(), {.unix_ms = l.unix_ms}).value().state.revision().value, 2U);
 }
 
-TEST(wrong_clocks, are_named_if_only_an_idle_time_contradicts_the_date_of_a_write) {
+TEST(wrong_clocks, a_restore_warns_if_an_idle_period_is_dated_before_the_preceding_write) {
   target to;
   leader l{to};
   l.upload();
@@ -79,7 +79,7 @@ TEST(wrong_clocks, are_named_if_only_an_idle_time_contradicts_the_date_of_a_writ
               ElementsAre(HasSubstr("clock")));
 }
 
-TEST_F(corrected_clocks, do_not_hold_up_retention) {
+TEST_F(corrected_clocks, retention_continues_after_the_clock_is_corrected) {
   for (int minute = 0; minute < 6; ++minute) {
     l.put("a");
     l.pass(60'000);

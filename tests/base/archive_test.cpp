@@ -1,4 +1,4 @@
-// The output archive gathers small members, which must not show in its bytes.
+// The output archive buffers small members. The buffering must not change the bytes that it writes.
 
 #include "base/archive.hpp"
 

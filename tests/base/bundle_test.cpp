@@ -13,7 +13,7 @@ TEST(bundle_test, a_program_that_the_kernel_starts_is_not_bundled) {
   EXPECT_FALSE(is_bundled());
 }
 
-TEST(bundle_test, the_authorities_of_another_distribution_count_only_without_debians) {
+TEST(bundle_test, the_ca_file_of_another_distribution_is_used_only_if_that_of_debian_is_missing) {
   std::string name = fs::temp_directory_path() / "bundle-XXXXXX";
   ASSERT_NE(::mkdtemp(name.data()), nullptr);
   const fs::path root = name;

@@ -21,7 +21,7 @@ history_builder four_writes() {
       .ok(6, 7, make_erase("a/1"), 4);
 }
 
-TEST(range_counts, are_exact_at_their_revision) {
+TEST(range_counts, the_checker_accepts_only_the_exact_count_at_the_reported_revision) {
   good(four_writes().ok(8, 9, make_count("a/", 1), 4));
   bad(four_writes().ok(8, 9, make_count("a/", 0), 4));
   bad(four_writes().ok(8, 9, make_count("a/", 2), 4));
@@ -29,7 +29,7 @@ TEST(range_counts, are_exact_at_their_revision) {
   bad(four_writes().ok(8, 9, make_count("a/", 1, true), 3));
 }
 
-TEST(range_counts, are_old_only_if_the_client_chose_so) {
+TEST(range_counts, the_checker_rejects_a_count_at_an_old_revision_that_was_not_requested) {
   bad(four_writes().ok(8, 9, make_count("a/", 2), 3), "revisions");
 }
 
@@ -40,7 +40,7 @@ TEST(range_counts, may_include_a_write_of_unknown_outcome_once_it_was_sent) {
   bad(four_writes().failed(8, 9, make_put("a/3", "x")).ok(9, 10, make_count("a/", 2), 4));
 }
 
-TEST(range_counts, are_read_back_from_text) {
+TEST(range_counts, a_history_with_counts_round_trips_through_text) {
   const history h = four_writes().ok(8, 9, make_count("a/", 1), 4).ok(8, 9, make_count("c/", 0, true), 2);
   EXPECT_EQ(parse_history(format_history(h)).value(), h);
 }

@@ -31,7 +31,7 @@ void bad(const std::string& lines, const std::string& rule = "linearizability") 
   expect_violation(check_all(h), h, rule);
 }
 
-TEST(previous_values, of_a_put_are_the_latest) {
+TEST(previous_values, a_put_must_return_the_latest_previous_value) {
   good("exchange 2 ok 10 11 6 w:k/1=x r:k/1=b@4");
   good("exchange 2 ok 10 11 6 w:k/2=x r:k/2=!");
   bad("exchange 2 ok 10 11 6 w:k/1=x r:k/1=a");
@@ -39,14 +39,14 @@ TEST(previous_values, of_a_put_are_the_latest) {
   bad("exchange 2 ok 10 11 6 w:k/1=x r:k/1=x@6", "revisions");
 }
 
-TEST(previous_values, go_to_one_of_two_concurrent_writers) {
+TEST(previous_values, two_concurrent_puts_must_not_return_the_same_previous_value) {
   const std::string first = "exchange 2 ok 10 20 6 w:k/1=x r:k/1=b\n";
   good(first + "exchange 3 ok 10 20 7 w:k/1=y r:k/1=x");
   bad(first + "exchange 3 ok 10 20 7 w:k/1=y r:k/1=b");
   good("exchange 2 unknown 10 11 0 w:k/1=x\nexchange 3 ok 12 13 7 w:k/1=y r:k/1=x@6");
 }
 
-TEST(previous_values, of_deletions_are_the_latest_and_complete) {
+TEST(previous_values, a_deletion_must_return_the_latest_value_of_every_deleted_key) {
   good("take 2 ok 10 11 6 c:k/1=* w:k/1=! r:k/1=b@4");
   good("take 2 ok 10 11 5 c:k/2=* unmatched w:k/2=! r:k/2=!");
   bad("take 2 ok 10 11 6 c:k/1=* w:k/1=! r:k/1=a");
@@ -77,7 +77,7 @@ TEST(range_reads, end_at_the_limit_and_tell_whether_keys_follow) {
   bad("range 2 ok 10 11 5 r:k/1=b r:k/3=c r:k/4=d q:k/ l:3 more");
 }
 
-TEST(range_reads, of_keys_only_show_keys_that_exist) {
+TEST(range_reads, a_keys_only_read_must_list_existing_keys_without_values) {
   good("range 2 ok 10 11 5 r:k/1=*@4 r:k/3=*@2 q:k/ l:2 keys_only more");
   bad("range 2 ok 10 11 5 r:k/1=* r:k/2=* q:k/ l:2 keys_only more");
   bad("range 2 ok 10 11 5 r:k/1=*@1 q:k/ l:1 keys_only more", "revisions");

@@ -66,7 +66,7 @@ TEST_F(call_clusters, a_session_is_not_closed_in_another_cluster) {
   EXPECT_TRUE(x.idle());
 }
 
-TEST_F(call_clusters, a_lease_is_not_named_to_another_cluster) {
+TEST_F(call_clusters, requests_for_a_lease_are_not_sent_to_another_cluster) {
   reconnect();
   transaction attach;
   attach.failure.emplace_back(touch_operation{"k", key_end::with(own_lease)});
@@ -84,7 +84,7 @@ TEST_F(call_clusters, a_lease_is_not_named_to_another_cluster) {
   EXPECT_TRUE(std::get<query_result>(results.at(renewed)).leases.empty());
 }
 
-TEST_F(call_clusters, a_watch_is_compacted_by_another_cluster) {
+TEST_F(call_clusters, a_watch_ends_as_compacted_after_reconnecting_to_another_cluster) {
   watch_request from_100;
   from_100.from = revision_t{100};
   const auto watch = submit(from_100);
@@ -117,7 +117,7 @@ TEST_F(call_clusters, an_older_node_serves_a_user_who_may_not_read_its_status) {
   EXPECT_TRUE(std::holds_alternative<read_request>(one().body));
 }
 
-TEST_F(call_clusters, only_a_node_that_knows_the_time_left_is_asked_for_it) {
+TEST_F(call_clusters, the_time_left_of_a_lease_is_requested_only_from_nodes_that_support_it) {
   submit(read_request{lease_query{{}, {}, true}});
   EXPECT_EQ(level_needed(sent()), 9U);
   reconnect();
@@ -125,7 +125,7 @@ TEST_F(call_clusters, only_a_node_that_knows_the_time_left_is_asked_for_it) {
   EXPECT_EQ(level_needed(sent()), 6U);
 }
 
-TEST_F(call_clusters, a_count_fails_at_once_on_a_node_that_would_drop_it) {
+TEST_F(call_clusters, a_count_fails_at_once_on_a_node_that_does_not_support_it) {
   range_query all;
   all.count = count_mode::only;
   const auto call = submit(read_request{all});

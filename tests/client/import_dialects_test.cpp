@@ -112,7 +112,7 @@ public:
     return array ? "[" + space + text + "]\n" : text;
   }
 
-  /// With other line ends, in another encoding. All characters are in Latin-1.
+  /// Returns the text with random line ends in a random encoding. All its characters must be in Latin-1.
   std::string saved(const std::string& text, options& given) {
     const auto line_end = any_of({"\n", "\r\n", "\r"});
     const auto encoding = any_of({"UTF-8", "marked", "UTF-16LE", "UTF-16BE", "latin1"});
@@ -163,7 +163,8 @@ private:
     return {sign + grouped + mark + fraction, sign + whole + "." + fraction};
   }
 
-  /// The first cell of a column outweighs one like 1,234, but not two.
+  /// Makes a number such that its column has at most one ambiguous cell like 1,234. With two of them, the
+  /// first cell would no longer decide the decimal mark.
   cell make_decidable_number(std::size_t style, bool decisive) {
     if (decisive) has_ambiguous_number_ = false;
     for (;;) {
@@ -225,11 +226,11 @@ void expect_same_records(std::string (table_maker::*write)(const table&), int ta
   }
 }
 
-TEST(import_dialects, tables) {
+TEST(import_dialects, random_tables_round_trip_through_csv_dialects_and_encodings) {
   expect_same_records(&table_maker::as_csv, 500);
 }
 
-TEST(import_dialects, json) {
+TEST(import_dialects, random_tables_round_trip_through_json_layouts_and_encodings) {
   expect_same_records(&table_maker::as_json, 200);
 }
 

@@ -21,7 +21,7 @@ options typed(const std::string& option) {
   return {.types = {parse_type_option(option).value()}};
 }
 
-/// A table whose column v has these cells.
+/// Imports a table whose column v has these cells.
 read_input read_column(const texts& cells, const options& given = {}) {
   std::string table = "v,w\n";
   for (const auto& cell : cells)
@@ -31,7 +31,7 @@ read_input read_column(const texts& cells, const options& given = {}) {
   return read_text(table, with_header);
 }
 
-/// The values of that column, between bars; or the refusal.
+/// Returns the imported values of column v, each followed by a bar, or the refusal.
 std::string values_of(const texts& cells, const options& given = {}) {
   const auto read = read_column(cells, given);
   std::string values;
@@ -43,7 +43,7 @@ std::string values_of(const texts& cells, const options& given = {}) {
   return values + read.refusal;
 }
 
-TEST(import_types, numbers) {
+TEST(import_types, numbers_with_signs_grouping_and_decimal_commas_become_json_numbers) {
   EXPECT_EQ(values_of({"1", "-2.50", "+3", ".5", "1.2E+03", "\u22124"}), "1|-2.50|3|0.5|1.2e03|-4|");
   EXPECT_EQ(values_of({"1,234", "1,234,567.5", "12,34,567", "1'234"}), "1234|1234567.5|1234567|1234|");
   EXPECT_EQ(values_of({"1,234", "7,5", "1.234", "1\u00A0234,5"}), "1.234|7.5|1234|1234.5|");
@@ -68,14 +68,14 @@ TEST(import_types, units_are_dropped_only_on_request) {
   EXPECT_EQ(values_of({"5 \u20AC", "1.200,50 \u20AC"}, typed("v=number")), "5|1200.50|");
 }
 
-TEST(import_types, booleans) {
+TEST(import_types, a_column_becomes_boolean_only_if_its_cells_are_unambiguous) {
   EXPECT_EQ(values_of({"TRUE", "false", "Yes", "no", "WAHR"}), "true|false|true|false|true|");
   EXPECT_EQ(values_of({"yes", "no", "maybe"}), R"("yes"|"no"|"maybe"|)");
   EXPECT_EQ(values_of({"NO", "NA"}), R"("NO"|"NA"|)");
   EXPECT_EQ(values_of({"1", "0", "t"}, typed("V=boolean")), "true|false|true|");
 }
 
-TEST(import_types, dates) {
+TEST(import_types, dates_and_times_in_common_formats_become_iso_8601) {
   for (const auto* day : {"2024-03-19", "2024/3/19", "19.03.2024", "19/03/2024", "3/19/2024", "19 Mar 2024",
                           "19-MAR-2024", "March 19th, 2024", "Tue, 19 Mar 2024"})
     EXPECT_EQ(values_of({day}), "\"2024-03-19\"|") << day;
@@ -89,7 +89,7 @@ TEST(import_types, dates) {
   EXPECT_EQ(values_of({"2023-02-29"}), R"("2023-02-29"|)");
 }
 
-TEST(import_types, two_readings_are_refused_until_a_type_is_given) {
+TEST(import_types, ambiguous_numbers_and_dates_are_refused_until_a_type_is_given) {
   for (const auto& cells : {texts{"1,234", "12"}, texts{"1.5", "2,5", "1.234"}, texts{"03/04/2024"},
                             texts{"13/04/2024", "04/13/2024", "03/04/2024"}, texts{"13/04/24"}})
     EXPECT_THAT(values_of(cells), AllOf(HasSubstr("--type v="), HasSubstr("line 2"))) << cells.front();
@@ -139,7 +139,7 @@ TEST(import_types, the_whole_file_decides_what_a_comma_means) {
               HasSubstr("--type rooms=list"));
 }
 
-TEST(import_types, lists) {
+TEST(import_types, the_list_type_splits_cells_at_separators_and_reads_bracketed_lists) {
   const auto list = typed("v=list");
   EXPECT_EQ(values_of({"red|blue", "a, b", " x | | y "}, list), R"(["red","blue"]|["a, b"]|["x","y"]|)");
   EXPECT_EQ(values_of({"red, blue", "", "3,7"}, list), R"(["red","blue"]||["3","7"]|)");
@@ -148,7 +148,7 @@ TEST(import_types, lists) {
               ElementsAre(R"(1 {"v":["a","b"]})", R"(2 {"v":["c"]})"));
 }
 
-TEST(import_tables, other_formats_are_refused) {
+TEST(import_tables, markdown_sql_and_prose_are_not_read_as_tables) {
   const std::string even = "Hello, world\nBye, now\n";
   const std::vector<std::pair<std::string, std::string>> cases{
       {"notes.md", even},
@@ -169,7 +169,7 @@ TEST(import_tables, other_formats_are_refused) {
   EXPECT_EQ(read_text("set,query\na,b\nc,INSERT INTO t\n").records.size(), 2U);
 }
 
-TEST(import_tables, windows_1252_is_read_where_it_is_sure) {
+TEST(import_tables, windows_1252_is_detected_only_for_western_european_text) {
   const std::vector<std::pair<std::string, std::string>> western{{"Caf\351 cr\350me", "Café crème"},
                                                                  {"Gr\366\337e \334bel", "Größe Übel"},
                                                                  {"S\343o Paulo", "São Paulo"},
@@ -190,13 +190,13 @@ TEST(import_tables, windows_1252_is_read_where_it_is_sure) {
     EXPECT_THAT(read_text("a,b\n" + other + ",x\n").refusal, HasSubstr("--encoding")) << other;
 }
 
-TEST(import_types, the_last_cell_of_a_long_column_counts) {
+TEST(import_types, the_last_cell_of_a_long_column_can_decide_its_date_format) {
   texts cells(5'000, "03/04/2024");
   cells.emplace_back("04/13/2024");
   EXPECT_THAT(values_of(cells), testing::StartsWith("\"2024-03-04\"|"));
 }
 
-TEST(import_types, a_few_other_cells_are_reported) {
+TEST(import_types, a_few_non_numeric_cells_in_a_number_column_get_a_warning) {
   const texts cells{"1", "2", "about 3", "", "N/A", "4"};
   EXPECT_EQ(values_of(cells), "1|2|\"about 3\"|||4|");
   EXPECT_THAT(read_column(cells).warnings,
@@ -249,13 +249,13 @@ TEST(import_tables, line_breaks_in_cells_do_not_favour_another_delimiter) {
   EXPECT_EQ(read.records.size(), 2u);
 }
 
-TEST(import_tables, without_a_header) {
+TEST(import_tables, a_table_without_a_header_is_refused_unless_columns_are_named) {
   EXPECT_THAT(read_text("1,a\n2,b\n").refusal, HasSubstr("--columns"));
   EXPECT_THAT(read_text("a,1815\nb,\nc,1900\n").refusal, HasSubstr("--columns"));
   EXPECT_THAT(read_text("7,a\n", {.columns = {"id", "s"}}).records, ElementsAre(R"(7 {"id":7,"s":"a"})"));
 }
 
-TEST(import_tables, one_column) {
+TEST(import_tables, a_table_with_one_column_needs_a_known_format) {
   EXPECT_THAT(read_text("c\nv\na;b\n", {}, "one.CSV").records,
               ElementsAre(R"(1 {"c":"v"})", R"(2 {"c":"a;b"})"));
   EXPECT_EQ(read_text("c\nLee, A\nKim, B\n", {}, "one.tsv").records.size(), 2u);
@@ -263,7 +263,7 @@ TEST(import_tables, one_column) {
   EXPECT_THAT(read_text("Dear Ada\nhello\n").refusal, HasSubstr("--format csv"));
 }
 
-TEST(import_tables, odd_names_and_rows_lose_nothing) {
+TEST(import_tables, irregular_column_names_and_rows_get_warnings_and_surplus_cells_are_refused) {
   const auto read = read_text("a,a,,b.c,\"d\ne\",\nv,w,x,y,z,\nq,r\n");
   EXPECT_THAT(read.records, ElementsAre(R"(1 {"a":"v","a_2":"w","column_3":"x","b.c":"y","d e":"z"})",
                                         R"(2 {"a":"q","a_2":"r"})"));
@@ -273,13 +273,13 @@ TEST(import_tables, odd_names_and_rows_lose_nothing) {
     EXPECT_THAT(read_text(table).refusal, HasSubstr("line 2 has 3 cells, but the header in line 1 has 2"));
 }
 
-TEST(import_tables, joined_exports) {
+TEST(import_tables, repeated_headers_of_concatenated_exports_are_skipped_with_a_warning) {
   const auto read = read_text("id,v\n=\"007\",a\nid,v\n=\"008\",b\n");
   EXPECT_THAT(read.records, ElementsAre(R"(007 {"id":"007","v":"a"})", R"(008 {"id":"008","v":"b"})"));
   EXPECT_THAT(read.warnings, HasSubstr("repeat the header are left out, first in line 3"));
 }
 
-TEST(import_tables, quotation_marks) {
+TEST(import_tables, quoted_cells_are_read_and_misplaced_quotes_are_refused_with_their_position) {
   EXPECT_THAT(read_text("a;b\nx;\"Al\" Lee, A\ny;Kim, B\nz;Ng, C\n").refusal, HasSubstr("line 2, column 8"));
   EXPECT_EQ(read_text("All, by name\n\"a\";b\nx;1\ny;2\n").about.delimiter, ';');
   EXPECT_THAT(read_text("a,b\n5\" disk, \" x, \"\"y\"\" \" \n").records,
@@ -294,12 +294,12 @@ TEST(import_tables, quotation_marks) {
   EXPECT_THAT(read_text(late + "\"two\nlines\"\tz\n\"a\"b\tz\n").refusal, HasSubstr("line 304, column 4"));
 }
 
-TEST(import_tables, limits) {
+TEST(import_tables, a_row_with_too_many_cells_is_refused) {
   EXPECT_THAT(read_text("a,b\n" + std::string(20'000, ',') + "x\n", {}, "t.csv").refusal,
               HasSubstr("line 2: the row has more than 20000 cells"));
 }
 
-TEST(import_keys, choice) {
+TEST(import_keys, the_key_is_the_id_column_unless_another_field_or_row_numbers_are_chosen) {
   const std::string table = "Key,ID,name\nk,7.0,a\n";
   const auto key_with = [&](const options& given) {
     const auto record = read_text(table, given).records.at(0);
@@ -313,7 +313,7 @@ TEST(import_keys, choice) {
   EXPECT_THAT(read_text(table, {.key_field = "title"}).refusal, HasSubstr("\"Key\", \"ID\", \"name\""));
 }
 
-TEST(import_keys, duplicate_and_empty_ones_are_named) {
+TEST(import_keys, duplicate_and_empty_keys_are_refused_with_their_lines) {
   EXPECT_THAT(read_text("id,v\na,\"x\ny\"\n,x\n a ,x\n", {.prefix = "p/"}).refusal,
               AllOf(HasSubstr("empty in line 4"), HasSubstr("\"p/a\" in line 2 and line 5")));
   EXPECT_THAT(read_text(R"([{"v":0},{"id":1},{"id":"1"},{"id":null}])").refusal,
@@ -328,7 +328,7 @@ TEST(import_json, records_keep_their_values) {
   EXPECT_THAT(read_text("{\n \"a\": \"x y\"\n}\n{}").records, ElementsAre(R"(1 {"a":"x y"})", "2 {}"));
 }
 
-TEST(import_json, records_inside_an_object) {
+TEST(import_json, the_records_option_selects_an_array_inside_an_object) {
   const std::string page =
       R"({"links":[{"a":"]}"}], "data": {"n":1,"goods": [{"id":1},{"id":2}], "x.y":[{"id":3}]},"z":0})";
   EXPECT_THAT(read_text(page).refusal, HasSubstr("--records data.goods"));
@@ -345,7 +345,7 @@ TEST(import_json, records_inside_an_object) {
               HasSubstr("--records data.goods"));
 }
 
-TEST(import_json, features_are_records) {
+TEST(import_json, each_geojson_feature_becomes_a_record) {
   const std::string feature = R"({"geometry":null,"properties":{"name":"Inn"},"type":"Feature"})";
   for (const auto& text : {R"({"type": "FeatureCollection", "name": "x", "features": [)" + feature + "]}",
                            R"({"features":[)" + feature + R"(],"type":"FeatureCollection"})"}) {
@@ -383,7 +383,7 @@ TEST(import_json, types_are_converted_only_on_request) {
               ElementsAre(R"(1 {"id":1,"p":7.5,"z":"2"})", R"(2 {"id":2,"p":1.25,"z":null})"));
 }
 
-TEST(import_json, mistakes_have_a_place) {
+TEST(import_json, malformed_input_is_refused_with_its_position_and_cause) {
   const std::vector<std::pair<std::string, std::string>> cases{
       {"[{\"a\":1},\n]", "line 2, column 1: a trailing comma"},
       {"[{\"a\":1}\n {\"a\":2}]", "line 2, column 2: a comma or ] is missing"},
@@ -419,7 +419,7 @@ TEST(import_json, dump_lines_are_told_from_records) {
   EXPECT_THAT(read_text(either, given).records, ElementsAre("k " + either));
 }
 
-TEST(import_directory, has_its_text_files_in_order) {
+TEST(import_directory, text_files_are_imported_in_order_and_other_files_are_skipped_with_a_warning) {
   namespace fs = std::filesystem;
   const auto root = fs::path{testing::TempDir()} / ("import-directory-" + std::to_string(::getpid()));
   fs::create_directories(root / "a" / ".git");

@@ -50,7 +50,7 @@ TEST(import_packed, reads_the_same_as_the_plain_file) {
   EXPECT_EQ(archive.about.origin.member, "d/t.csv");
 }
 
-TEST(import_packed, the_inner_name_tells_the_format) {
+TEST(import_packed, the_name_of_the_packed_file_decides_the_format) {
   EXPECT_EQ(read_text(compressed(packing::gzip, "c\nv\n"), {}, "one.csv.gz").records.size(), 1U);
   EXPECT_THAT(read_text(zipped({{"notes.md", "a, b\nc, d\n"}})).refusal, HasSubstr("Markdown"));
   EXPECT_THAT(read_text(zipped({{"a.csv", ""}, {"b.csv", ""}})).refusal,
@@ -77,7 +77,7 @@ TEST(import_packed, damage_is_never_read_as_records) {
     }
 }
 
-TEST(import_packed, keeps_to_its_bounds) {
+TEST(import_packed, reading_stops_at_the_unpacked_size_limit_or_on_cancellation) {
   const auto table = table_of(9'000);
   for (const auto how : compressions)
     EXPECT_THAT(read_text(compressed(how, table), {.bounds = {.unpacked_bytes_max = 100'000}}).refusal,
@@ -87,7 +87,7 @@ TEST(import_packed, keeps_to_its_bounds) {
   EXPECT_THAT(read_text(table, {.bounds = {.may_go_on = stop}}).refusal, HasSubstr("stop"));
 }
 
-TEST(import_workbooks, cells_have_their_values) {
+TEST(import_workbooks, numbers_booleans_strings_and_formula_results_are_read_from_cells) {
   const auto read = read_book(
       {{{"Films",
          row_of(text_cell("Our films")) + "<row r='3'>" + text_cell("id") + text_cell("long&#10;name") +
@@ -105,7 +105,7 @@ TEST(import_workbooks, cells_have_their_values) {
   EXPECT_THAT(read.warnings, AllOf(HasSubstr("1 formula"), testing::Not(HasSubstr("fewer cells"))));
 }
 
-TEST(import_workbooks, formats_tell_dates_from_numbers) {
+TEST(import_workbooks, the_cell_format_decides_whether_a_number_is_a_date_a_code_or_a_quantity) {
   const auto stored = [](const std::string& code, const std::string& number, bool from_1904 = false) {
     const auto id = code.empty() ? "14" : std::string{"164"};
     const auto read =
@@ -168,7 +168,7 @@ TEST(import_workbooks, an_inline_string_wins_over_a_value) {
                 ElementsAre(R"(1 {"v":"tea"})"));
 }
 
-TEST(import_workbooks, an_upper_header_row_is_named_or_joined) {
+TEST(import_workbooks, an_upper_header_row_gets_a_warning_or_is_joined_on_request) {
   const workbook_sample book{
       {{"S", row_of(text_cell("id") + text_cell("Price")) +
                  row_of("<c/>" + text_cell("net") + text_cell("gross") + text_cell("note")) +
@@ -193,7 +193,7 @@ TEST(import_packed, finds_the_table_of_an_archive) {
   EXPECT_THAT(read_text("a,b\nx,1\n", {.member = "a.csv"}).refusal, HasSubstr("does not apply"));
 }
 
-TEST(import_workbooks, need_not_be_in_the_usual_directory) {
+TEST(import_workbooks, a_workbook_is_found_in_a_nested_zip_or_without_its_xl_directory) {
   auto parts = parts_of({{{"S", row_of(text_cell("v")) + row_of(text_cell("a"))}}});
   EXPECT_THAT(read_text(zipped({{"b.xlsx", zipped(parts)}})).records, ElementsAre(R"(1 {"v":"a"})"));
   EXPECT_THAT(read_text(compressed(packing::gzip, zipped(parts))).refusal, HasSubstr("unpack it first"));
@@ -202,7 +202,7 @@ TEST(import_workbooks, need_not_be_in_the_usual_directory) {
   EXPECT_EQ(read_text(zipped(parts)).records.size(), 1U);
 }
 
-TEST(import_workbooks, sheets) {
+TEST(import_workbooks, the_first_sheet_with_data_is_read_unless_another_is_chosen) {
   const auto sheet = [](const std::string& value) {
     return row_of(text_cell("v")) + row_of(text_cell(value));
   };
@@ -216,7 +216,7 @@ TEST(import_workbooks, sheets) {
   EXPECT_THAT(read_text("a,b\nx,1\n", {.sheet = "1"}).refusal, HasSubstr("--sheet does not apply"));
 }
 
-TEST(import_workbooks, mistakes_are_named) {
+TEST(import_workbooks, a_malformed_workbook_is_refused_with_the_cause) {
   const auto refusal_of = [](const std::string& rows) { return read_book({{{"S", rows}}}).refusal; };
   EXPECT_THAT(refusal_of("<row>"), HasSubstr(R"(the sheet "S" cannot be read: it is damaged)"));
   std::string deep;

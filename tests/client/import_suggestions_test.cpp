@@ -17,7 +17,7 @@ std::string hints_for(const std::string& file) {
   return read.refusal + suggestions_text(read.checked);
 }
 
-TEST(import_points, from_one_cell) {
+TEST(import_points, a_point_is_read_from_one_cell_in_common_notations) {
   const options given{.types = {{"at", column_type::point}}};
   const auto read = [&](const std::string& cell) { return read_text("id\tat\n1\t" + cell + "\n", given); };
   for (const std::string cell : {"52.52,-13.405", "(52.52, -13.405)", "52,52; -13,405", "52,52 -13,405",
@@ -32,7 +32,7 @@ TEST(import_points, from_one_cell) {
               ElementsAre(R"(1 {"at":{"lat":1,"lon":2}})"));
 }
 
-TEST(import_points, from_two_columns) {
+TEST(import_points, a_point_is_built_from_latitude_and_longitude_columns) {
   const options given{.points = {{"at", "lat", "lng"}}};
   EXPECT_THAT(
       read_text("id;Lat;Lng\n1;52,52;13,4\n2;;NA\n", given).records,

@@ -1,4 +1,4 @@
-// A sync against a map. tests/process/test_import_sync.py has nodes.
+// Syncs of an import against an in-memory map. tests/process/test_import_sync.py tests them with real nodes.
 
 #include "formats/import/summary.hpp"
 #include "tests/client/import_fixture.hpp"
@@ -98,7 +98,7 @@ protected:
   std::optional<std::string> second_reading_;
 };
 
-TEST_F(import_sync, keeps_what_is_written_meanwhile) {
+TEST_F(import_sync, keys_that_are_written_during_a_sync_are_not_deleted) {
   before_reading_ = [this] { put("p/2"); };
   before_deleting_ = [this] { put("p/3"); };
   EXPECT_THAT(sync("id,v\n1,aa\n"), HasSubstr("1 unchanged, 1 deleted; 2 written meanwhile"));
@@ -126,7 +126,7 @@ TEST_F(import_sync, a_doubtful_file_changes_nothing_whatever_the_limit) {
   EXPECT_TRUE(keys_ == before);
 }
 
-TEST_F(import_sync, a_last_line_without_a_break_is_known_or_confirmed) {
+TEST_F(import_sync, a_last_line_without_a_line_break_must_be_unchanged_or_confirmed_by_a_limit) {
   EXPECT_THAT(sync("id,v\n1,aa\n2,bb\n3,cc"), HasSubstr("1 deleted"));
   EXPECT_THAT(sync("id,v\n1,aa\n2,b", 1), HasSubstr("1 deleted"));
 }
@@ -166,13 +166,13 @@ TEST_F(import_sync, a_column_keeps_its_type_also_if_every_row_changes) {
   EXPECT_THAT(warnings_, HasSubstr(R"("preorder" in line 4; such cells stay text)"));
 }
 
-TEST_F(import_sync, a_reading_that_rests_on_one_cell_gets_a_warning) {
+TEST_F(import_sync, a_date_format_that_is_inferred_from_one_cell_gets_a_warning) {
   begin_with({"04/03/2024", "19/03/2024"});
   sync_cells({"03/04/2024", "01/02/2024"});
   EXPECT_THAT(warnings_, HasSubstr("corrected instead, repeat the sync with --type v=date-dmy"));
 }
 
-TEST_F(import_sync, a_cell_that_changes_because_the_others_were_respelt_gets_a_warning) {
+TEST_F(import_sync, an_unchanged_cell_that_gets_a_new_value_from_a_new_date_format_gets_a_warning) {
   begin_with({"03/20/2024", "03/04/2024", "05/06/2024"});
   EXPECT_THAT(sync_cells({"20/03/2024", "04/03/2024", "05/06/2024"}), HasSubstr("1 changed"));
   EXPECT_THAT(warnings_, HasSubstr(R"("05/06/2024" counts as corrected)"));
@@ -184,7 +184,7 @@ TEST_F(import_sync, a_list_keeps_its_separator) {
   EXPECT_THAT(sync_cells({"a,b", "c;d"}), HasSubstr("1 changed, 1 unchanged"));
 }
 
-TEST_F(import_sync, a_file_that_contradicts_the_stored_reading_needs_an_option) {
+TEST_F(import_sync, a_file_that_contradicts_the_stored_number_or_date_format_needs_a_type_option) {
   for (const auto& [same, before, after, option] :
        std::vector<std::array<std::string, 4>>{{"04/03/2024", "13/03/2024", "03/13/2024", "v=date-mdy"},
                                                {"1.250", "2.5", "2,5", "v=decimal-comma"},
@@ -202,7 +202,7 @@ TEST_F(import_sync, a_file_that_contradicts_the_stored_reading_needs_an_option) 
   EXPECT_THAT(sync(first + R"({"id":2,"v":"03/13/2024"})"), HasSubstr("contradicts"));
 }
 
-TEST_F(import_sync, a_file_whose_cells_match_the_stored_values_by_both_readings_is_refused) {
+TEST_F(import_sync, a_file_that_matches_the_stored_values_in_two_conflicting_formats_is_refused) {
   // Nothing tells which of the rows has stayed the same, so either reading could change an unchanged one.
   struct respelling {
     std::vector<std::string> before, after;
@@ -235,7 +235,7 @@ TEST_F(import_sync, one_date_whose_day_and_month_were_swapped_is_a_change) {
               HasSubstr("1 changed, 3 unchanged"));
 }
 
-TEST_F(import_sync, another_table_with_the_same_keys_needs_a_limit_that_covers_them) {
+TEST_F(import_sync, records_that_lose_their_fields_count_against_the_deletion_limit) {
   const std::string customers = "id,name\n1,a\n2,b\n3,c\n4,d\n";
   EXPECT_THAT(sync(customers, 3), HasSubstr("4 of 4 stored objects"));
   EXPECT_THAT(sync("id,v\n1,\n2,\n3,\n4,dd\n"), HasSubstr("--max-deletes 3"));
@@ -244,7 +244,7 @@ TEST_F(import_sync, another_table_with_the_same_keys_needs_a_limit_that_covers_t
   EXPECT_THAT(sync("id,name\n1,a\n2,b\n3,\n4,\n"), HasSubstr("2 changed"));
 }
 
-TEST_F(import_sync, deletes_half_unless_told_otherwise) {
+TEST_F(import_sync, a_sync_deletes_at_most_half_of_the_keys_unless_a_limit_is_given) {
   EXPECT_THAT(sync("id,v\n1,aa\n5,x\n6,x\n7,x\n"), HasSubstr("--max-deletes 3"));
   EXPECT_THAT(sync(first_three_, 0), HasSubstr("more than 0"));
   EXPECT_THAT(sync("id,v\n1,aa\n2,bb\n"), HasSubstr("2 deleted"));

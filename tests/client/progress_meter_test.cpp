@@ -22,14 +22,14 @@ TEST(progress_meter, shows_share_remaining_time_and_rate) {
             "writing [####################] 100 %, 7501 keys/s, 10001 keys of 10000 keys");
 }
 
-TEST(progress_meter, promises_no_time_without_a_total) {
+TEST(progress_meter, no_remaining_time_is_shown_without_a_total) {
   auto meter = writing();
   meter.record(0, 10, 0);
   meter.record(1'000, 30, 0);
   EXPECT_EQ(meter.plain_line(), "writing: 20 keys/s, 30 keys");
 }
 
-TEST(progress_meter, the_rate_is_the_recent_one) {
+TEST(progress_meter, the_rate_reflects_only_recent_progress) {
   auto meter = writing();
   meter.record(0, 1, 20'000);
   for (std::uint64_t second = 1; second <= 60; ++second)
@@ -50,7 +50,7 @@ TEST(progress_meter, neither_the_first_step_nor_a_step_back_makes_a_rate) {
   EXPECT_EQ(meter.plain_line(), "writing: 20 %, 8 s left, 10 keys/s, 20 keys of 100 keys");
 }
 
-TEST(progress_meter, a_note_neither_wraps_nor_controls_a_terminal) {
+TEST(progress_meter, a_note_is_cut_to_the_terminal_width_and_its_control_characters_are_replaced) {
   auto meter = writing();
   meter.set_note("no\x1b[2J leader" + std::string(200, '!'));
   meter.record(0, 0, 0);

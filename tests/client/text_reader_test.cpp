@@ -86,7 +86,7 @@ TEST(text_reader, random_lines_come_back_from_every_encoding_and_line_end) {
   }
 }
 
-TEST(text_reader, a_chunk_may_end_anywhere) {
+TEST(text_reader, characters_and_line_ends_may_span_two_chunks) {
   for (const auto form : forms) {
     for (std::size_t back = 1; back < 14; ++back) {
       const std::u32string front(chunk_bytes / form.unit_bytes - back, U'a');
@@ -95,7 +95,7 @@ TEST(text_reader, a_chunk_may_end_anywhere) {
   }
 }
 
-TEST(text_reader, empty_files_and_a_last_line_without_an_end) {
+TEST(text_reader, empty_files_and_a_last_line_without_a_line_break_are_read) {
   EXPECT_EQ(text_of(""), "");
   EXPECT_EQ(text_of("\xEF\xBB\xBF"), "");
   EXPECT_EQ(text_of("\xFF\xFE"), "");
@@ -104,7 +104,7 @@ TEST(text_reader, empty_files_and_a_last_line_without_an_end) {
   EXPECT_EQ(from.next_chunk().value(), "");
 }
 
-TEST(text_reader, other_encodings_are_read_by_name_unless_the_file_has_a_mark) {
+TEST(text_reader, a_named_encoding_is_used_unless_the_file_has_a_byte_order_mark) {
   EXPECT_EQ(text_of("caf\xE9 \x80", "latin1"), "café €");
   EXPECT_EQ(text_of("caf\x8E", "macintosh"), "café");
   EXPECT_EQ(text_of("\x8C\xEA", "Shift_JIS"), "語");
@@ -115,7 +115,7 @@ TEST(text_reader, other_encodings_are_read_by_name_unless_the_file_has_a_mark) {
   EXPECT_THAT(text_of("a", "../x"), HasSubstr("not the name of an encoding"));
 }
 
-TEST(text_reader, what_is_not_text_is_refused_with_its_place_after_the_text_before_it) {
+TEST(text_reader, invalid_bytes_are_refused_with_their_position_after_the_preceding_lines_are_read) {
   auto from = text_reader::open(file_of("one\r\n€ caf\xE9 x\n")).value();
   EXPECT_EQ(from.next_line().value(), "one");
   for (int again = 0; again < 2; ++again)
@@ -147,7 +147,7 @@ TEST(text_reader, binary_formats_are_named_in_any_encoding) {
     EXPECT_EQ(text_of(text), text);
 }
 
-TEST(text_reader, limits_are_named) {
+TEST(text_reader, a_line_or_file_that_is_too_large_is_refused_with_the_limit) {
   auto lines = text_reader::open(file_of("1234\n12345\nx\n"), {.line_bytes_max = 4}).value();
   EXPECT_EQ(lines.next_line().value(), "1234");
   for (int again = 0; again < 2; ++again)

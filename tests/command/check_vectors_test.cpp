@@ -18,7 +18,8 @@ put_embedding_operation given(std::string key, std::vector<float> numbers, std::
           encode_vectors({std::vector<passage>(count), std::move(numbers)})};
 }
 
-/// Empty if it passes. The collection of "own/" takes vectors of two numbers.
+/// Returns the error of check_vectors(), or an empty string. The collection "own" takes vectors of two
+/// numbers.
 std::string complaint(const operation& op, checked_vectors which, const embedding_model& of_cluster = {}) {
   const auto table =
       collection_table::of_listing({{{"own", {.prefix = "own/", .model = client_vectors(2)}}}});
@@ -27,7 +28,7 @@ std::string complaint(const operation& op, checked_vectors which, const embeddin
   return fits ? "" : fits.error().detail;
 }
 
-TEST(check_vectors, refuses_what_the_index_cannot_compare) {
+TEST(check_vectors, vectors_that_are_too_large_or_have_no_direction_are_refused) {
   const auto l2 = client_vectors(2, vector_metric::l2);
   const auto cosine = client_vectors(2);
   EXPECT_FALSE(check_vectors(given("a", {1e17F, 0}), l2));

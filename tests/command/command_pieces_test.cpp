@@ -36,7 +36,7 @@ command repeated(command c) {
   return c;
 }
 
-TEST(command_pieces, together_they_are_the_transaction_in_any_format) {
+TEST(command_pieces, the_pieces_of_a_large_transaction_add_up_to_it_in_every_format_version) {
   transaction nested = samples::some_transaction();
   nested.failure.emplace_back(samples::some_transaction());
   for (const auto& c : {command{{}, {}, samples::some_transaction()}, command{{}, {}, nested, member_caller},
@@ -62,7 +62,7 @@ TEST(command_pieces, a_small_transaction_and_any_other_command_are_one_piece) {
   EXPECT_EQ(pieces_of(other), std::vector{other});
 }
 
-TEST(command_pieces, decoding_ends_when_the_caller_has_seen_enough_or_the_bytes_are_cut) {
+TEST(command_pieces, decoding_stops_on_request_and_fails_on_truncated_bytes) {
   const auto encoded = encode_command(repeated({{}, {}, samples::some_transaction()}));
   const auto half = encoded.view().substr(0, encoded.size() / 2);
   int seen = 0;

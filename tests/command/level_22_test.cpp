@@ -8,7 +8,7 @@
 namespace troupe::level_22_tests {
 namespace {
 
-TEST(level_22, commands_and_searches_need_it_and_are_encoded) {
+TEST(level_22, collection_models_and_retrieval_options_need_level_22_and_round_trip) {
   for (const auto& c : samples::model_commands()) {
     const auto bytes = encode_command(c);
     EXPECT_EQ(level_needed(bytes.view()), levels::collection_models);
@@ -21,7 +21,7 @@ TEST(level_22, commands_and_searches_need_it_and_are_encoded) {
   }
 }
 
-TEST(level_22, answers_to_older_clients_lack_its_members) {
+TEST(level_22, answers_to_older_clients_omit_the_fields_of_level_22) {
   auto status = samples::some_status();
   collection_listing listing{{{"a", {"a/"}}}};
   const std::vector<answer> before{{1, samples::some_found()}, {2, status}, {3, listing}};

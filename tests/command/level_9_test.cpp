@@ -25,7 +25,7 @@ std::vector<command> new_commands() {
   return all;
 }
 
-TEST(level_9, new_commands_need_it_also_with_an_author) {
+TEST(level_9, new_commands_need_level_9_and_round_trip_with_and_without_an_author) {
   for (auto c : new_commands())
     for (const auto author : {anonymous_caller, member_caller}) {
       c.author = author;
@@ -47,7 +47,7 @@ TEST(level_9, a_new_command_under_an_older_version_is_malformed) {
     }
 }
 
-TEST(level_9, a_model_without_text_settings_does_not_need_it) {
+TEST(level_9, a_model_without_text_settings_does_not_need_level_9) {
   EXPECT_EQ(level_needed(encode_command({{}, {}, set_embedding{usual_model()}}).view()), feature_level_first);
 }
 
@@ -61,7 +61,7 @@ TEST(level_9, prefixes_are_bounded) {
   EXPECT_FALSE(decode_command(encode_command({{}, {}, set_embedding{model}}).view()));
 }
 
-TEST(level_9, only_a_query_for_the_time_left_of_leases_needs_it) {
+TEST(level_9, a_lease_query_needs_level_9_only_if_it_asks_for_the_time_left) {
   const std::vector<request> plain{{1, 100, read_request{lease_query{}}}};
   const std::vector<request> timed{{1, 100, read_request{lease_query{{}, {}, true}}}};
   EXPECT_EQ(level_needed(plain), 6u);

@@ -6,7 +6,7 @@
 namespace troupe::node_report_tests {
 namespace {
 
-/// As n2 sees it, to which the leader n1 has said that n3 is far behind.
+/// Returns the status of the follower n2, after the leader n1 has told it that n3 is far behind.
 cluster_status of_follower() {
   cluster_status status;
   status.self = node_id{"n2"};
@@ -21,7 +21,7 @@ cluster_status of_follower() {
   return status;
 }
 
-TEST(node_report, lets_a_follower_judge_as_the_leader_does) {
+TEST(node_report, a_follower_assesses_the_cluster_from_the_view_of_the_leader) {
   auto status = of_follower();
   EXPECT_EQ(assess(status).state, cluster_state::unknown);
   EXPECT_EQ(assess_with_leader(status).state, cluster_state::degraded);
@@ -30,7 +30,7 @@ TEST(node_report, lets_a_follower_judge_as_the_leader_does) {
   EXPECT_EQ(assess_with_leader(status).state, cluster_state::unknown);
 }
 
-TEST(node_report, travels_from_its_level_on) {
+TEST(node_report, usage_and_the_view_of_the_leader_are_encoded_only_from_their_feature_level_on) {
   const std::vector<answer> sent{{1, of_follower()}};
   EXPECT_EQ(*decode_answers(encode_answers(sent, levels::node_reports)), sent);
   const auto before = decode_answers(encode_answers(sent, levels::node_reports - 1));
@@ -38,7 +38,7 @@ TEST(node_report, travels_from_its_level_on) {
   EXPECT_FALSE(std::get<cluster_status>(before->front().body).members.front().usage);
 }
 
-TEST(listing_codec, keeps_queries_and_their_results) {
+TEST(listing_codec, directory_and_version_queries_and_their_results_round_trip) {
   const std::vector<request> asked{{1, 5, read_request{directory_query{"a", "b", 1, "/", 2, 3, true}}},
                                    {2, 5, read_request{versions_query{"k", revision_t{7}, 2, 3, true}}}};
   EXPECT_EQ(level_needed(asked), levels::directories);

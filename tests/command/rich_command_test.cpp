@@ -30,7 +30,7 @@ TEST(rich_command, has_its_own_version_and_needs_its_level) {
   }
 }
 
-TEST(rich_command, results_are_remembered_whole_and_older_ones_keep_their_bytes) {
+TEST(rich_command, rich_results_round_trip_and_plain_results_keep_their_encoding) {
   const auto r = samples::some_rich_result();
   EXPECT_EQ(decode_result(encode_result(r)).value(), r);
   EXPECT_EQ(encoded_size(r), encode_result(r).size());
@@ -64,7 +64,7 @@ TEST(rich_command, nested_operations_are_checked_like_others) {
   EXPECT_FALSE(validate(nested(merge_patch_operation{"k", blob{"{}"}, 101}), bounds));
 }
 
-TEST(rich_command, needs_no_log_entry_if_it_only_reads_and_is_not_to_be_remembered) {
+TEST(rich_command, a_transaction_is_read_only_if_it_has_no_write_session_or_idempotency_key) {
   const auto is_read = [](const command& c) {
     return read_only_transaction(encode_command(c).view()).has_value();
   };

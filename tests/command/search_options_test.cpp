@@ -37,7 +37,7 @@ TEST(search_options, a_boost_is_a_field_or_a_condition) {
     EXPECT_EQ(read(text), "refused") << text;
 }
 
-TEST(search_options, each_of_them_needs_its_level_and_is_encoded) {
+TEST(search_options, each_option_needs_the_feature_level_of_places_and_round_trips) {
   std::vector<search_request> searches(8);
   searches[0].near = geo_near{"at", 1, 2, 3};
   searches[1].box = geo_box{"at", 1, 2, 3, 4};

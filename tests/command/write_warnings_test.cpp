@@ -7,7 +7,7 @@
 namespace troupe::write_warnings_tests {
 namespace {
 
-TEST(warnings_of_a_write, reach_new_clients_and_are_not_remembered) {
+TEST(warnings_of_a_write, warnings_are_sent_to_new_clients_but_not_stored_with_the_result) {
   const command_result plain;
   auto warned = plain;
   warned.warnings = {"one", "two"};

@@ -28,7 +28,7 @@ TEST(named_models, share_no_values_with_other_tables) {
   EXPECT_EQ(all->embedding_models.at("b"), parse_cluster(plain, "c.toml")->embedding);
 }
 
-TEST(named_models, are_described_without_passwords) {
+TEST(named_models, the_printed_configuration_has_all_models_and_masks_proxy_passwords) {
   testing::start start;
   start.flags.config = "c.toml";
   start.files["c.toml"] =
@@ -41,7 +41,7 @@ TEST(named_models, are_described_without_passwords) {
   EXPECT_EQ(again->all_models(), node->all_models());
 }
 
-TEST(named_models, are_at_most_16) {
+TEST(named_models, more_than_16_models_are_refused) {
   std::string text;
   for (int i = 0; i < 16; ++i)
     text += named(std::to_string(i)) + builtin;

@@ -16,7 +16,7 @@ testing::start replica() {
   return s;
 }
 
-TEST(read_replica, is_described_by_flags_or_by_a_node_of_the_file) {
+TEST(read_replica, a_replica_takes_its_identity_from_variables_or_from_a_node_of_the_file) {
   auto s = replica();
   const auto node = s.load().value();
   EXPECT_TRUE(node.is_read_replica && node.join && node.notices.empty() && node.backup.to.target.empty());

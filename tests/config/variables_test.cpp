@@ -15,7 +15,7 @@ testing::start with(const std::map<std::string, std::string>& variables) {
   return s;
 }
 
-TEST(variables, stand_for_their_flags) {
+TEST(variables, variables_set_the_same_options_as_flags_and_flags_override_them) {
   auto s = with({{"PEER_HOST", "127.0.0.2"},
                  {"PEER_PORT", "7100"},
                  {"LOG_LEVEL", "warn"},
@@ -41,7 +41,7 @@ TEST(variables, are_named_in_errors) {
     EXPECT_THAT(with({{name, ""}}).problems(), HasSubstr("TROUPE_" + name + ": "));
 }
 
-TEST(variables, that_are_unknown_get_a_warning) {
+TEST(variables, unknown_and_kubernetes_variables_get_a_warning) {
   const auto s = with({{"HOST", "0.0.0.0"},
                        {"TOKEN", "t"},
                        {"SERVICE_HOST", "10.0.0.1"},

@@ -58,7 +58,7 @@ TEST(EtcdJson, NumbersKeepAllTheirDigits) {
                 HasSubstr("version must be a whole"));
 }
 
-TEST(EtcdJson, ReadsWhatShellsAndEditorsWrite) {
+TEST(EtcdJson, AcceptsAByteOrderMarkLineBreaksInBase64AndNull) {
   EXPECT_EQ(from_json<pb::PutRequest>("\xEF\xBB\xBF {\"key\":\"YWJj\\nZA==\",\"value\":null}\r\n").key(),
             "abcd");
 }

@@ -72,7 +72,7 @@ TEST_P(frontend_test, serves_many_clients_at_once_each_in_its_order) {
     }
 }
 
-TEST_P(frontend_test, refuses_bad_values_without_asking_the_node) {
+TEST_P(frontend_test, oversized_and_non_utf8_values_are_refused_without_asking_the_node) {
   settings.value_bytes = 10;
   start_both();
   auto& client = connect();
@@ -111,7 +111,7 @@ TEST_P(frontend_test, all_protocols_share_the_limit_of_connections) {
   EXPECT_THAT(surplus.receive().text, HasSubstr("too many connections"));
 }
 
-TEST_P(frontend_test, answers_that_another_protocol_cannot_write_fill_the_memory) {
+TEST_P(frontend_test, unsent_answers_of_one_protocol_use_up_the_memory_budget_of_all) {
   settings.requests_in_flight_bytes = 17u << 20;
   start_both();
   const auto read_of = [](std::size_t bytes) {
@@ -130,7 +130,7 @@ TEST_P(frontend_test, answers_that_another_protocol_cannot_write_fill_the_memory
   EXPECT_EQ(client.receive().outcome, "done") << "small answers are always possible";
 }
 
-TEST_P(frontend_test, gives_up_on_lost_answers) {
+TEST_P(frontend_test, a_request_without_an_answer_times_out_and_late_answers_are_ignored) {
   settings.request_timeout = 100ms;
   start_both();
   auto& writer = connect();
@@ -171,7 +171,7 @@ TEST_P(frontend_test, the_node_gets_the_hash_of_a_token_and_decides) {
   EXPECT_EQ(client.receive().outcome, "forbidden");
 }
 
-TEST_P(frontend_test, a_watch_shows_its_token_again_and_ends_when_that_is_refused) {
+TEST_P(frontend_test, a_watch_sends_its_token_with_each_poll_and_ends_when_it_is_refused) {
   start_both();
   auto& client = connect();
   client.token = "troupe_secret";
@@ -203,7 +203,7 @@ TEST_P(frontend_test, a_login_adds_a_token_for_the_right_password_only) {
   }
 }
 
-TEST_P(frontend_test, all_protocols_share_the_limit_of_guesses) {
+TEST_P(frontend_test, all_protocols_share_the_limit_of_failed_logins) {
   settings.request_timeout = 60s;
   start_both();
   auto& guesser = connect_other();
@@ -220,7 +220,7 @@ TEST_P(frontend_test, all_protocols_share_the_limit_of_guesses) {
   EXPECT_EQ(client.receive().outcome, "no-leader") << "the limit is that of one user";
 }
 
-TEST_P(frontend_test, new_passwords_take_no_slot_before_their_token_is_accepted) {
+TEST_P(frontend_test, a_password_change_takes_a_hashing_slot_only_after_its_token_is_accepted) {
   settings.request_timeout = 60s;
   start_both();
   constexpr auto count = authenticator::open_max + 1;
@@ -322,7 +322,7 @@ TEST_P(frontend_test, reports_a_port_in_use) {
 INSTANTIATE_TEST_SUITE_P(, frontend_test, ::testing::Values(wire::http, wire::lines),
                          [](const auto& run) { return run.param == wire::http ? "http" : "lines"; });
 
-// What HTTP does not ask of the front end.
+// The following tests cover features of the front end that HTTP does not use.
 
 TEST_F(two_protocols, without_order_no_request_waits_for_another) {
   start_both(false);

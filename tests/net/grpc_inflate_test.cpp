@@ -14,7 +14,7 @@ std::string compressed(const std::string& text) {
   return out.substr(0, size);
 }
 
-TEST(grpc_inflate, the_limit_is_exact) {
+TEST(grpc_inflate, a_message_one_byte_over_the_limit_is_refused) {
   for (const std::size_t size : {0u, 1u, 1'023u, 1'024u, 1'025u, 2'048u, 100'000u}) {
     const std::string text(size, 'a');
     EXPECT_EQ(inflate_message(compressed(text), size).value(), text) << size;
@@ -22,7 +22,7 @@ TEST(grpc_inflate, the_limit_is_exact) {
   }
 }
 
-TEST(grpc_inflate, a_message_must_be_whole_and_alone) {
+TEST(grpc_inflate, truncated_messages_and_trailing_bytes_are_refused) {
   const auto whole = compressed("some text");
   for (std::size_t size = 0; size < whole.size(); ++size)
     EXPECT_EQ(inflate_message(whole.substr(0, size), 100).error().code, errc::corrupt) << size;

@@ -127,7 +127,7 @@ TEST_F(grpc_frames, a_call_may_arrive_byte_by_byte) {
   EXPECT_EQ(counted[0].answer_bytes, 5u);
 }
 
-TEST_F(grpc_frames, any_authority_will_do) {
+TEST_F(grpc_frames, any_authority_header_is_accepted) {
   connect();
   const auto call = [](std::uint32_t id, const std::string& authority) {
     return h2::header_frame(id, {{":method", "POST"},
@@ -151,7 +151,7 @@ TEST_F(grpc_frames, an_error_has_trailers_only) {
   EXPECT_EQ(streams[3].fields["grpc-message"], "no /t.Echo/None");
 }
 
-TEST_F(grpc_frames, the_token_comes_before_the_certificate) {
+TEST_F(grpc_frames, a_token_takes_precedence_over_the_client_certificate) {
   name = blob{"ada"};
   connect();
   say(h2::unary_call(1, one, "hold",
@@ -213,7 +213,7 @@ TEST_F(grpc_frames, a_large_answer_follows_the_window_and_holds_up_no_other) {
   EXPECT_EQ(memory.used, 0u);
 }
 
-TEST_F(grpc_frames, a_client_that_does_not_read_is_not_heard_until_it_does) {
+TEST_F(grpc_frames, requests_of_a_stream_are_paused_while_its_client_does_not_read) {
   connect(0);
   std::string asked;
   for (int i = 0; i < 100; ++i)
@@ -271,7 +271,7 @@ TEST_F(grpc_frames, half_sent_messages_are_bounded_in_memory_and_time) {
   EXPECT_EQ(memory.used, 0u);
 }
 
-TEST_F(grpc_frames, an_answer_that_nobody_takes_is_dropped) {
+TEST_F(grpc_frames, an_unread_answer_is_cancelled_after_a_timeout_or_under_memory_pressure) {
   connect(10);
   say(h2::unary_call(1, one, "bytes 1000") + h2::begin_call(3, many) +
       h2::data_frames(3, h2::message("bytes 1000")));
@@ -367,7 +367,7 @@ TEST_F(grpc_frames, a_malformed_frame_ends_the_connection) {
   EXPECT_TRUE(session->over());
 }
 
-TEST_F(grpc_frames, a_stop_waits_only_for_plain_calls) {
+TEST_F(grpc_frames, draining_waits_for_short_unary_calls_and_ends_streams_and_long_polls) {
   connect();
   say(h2::unary_call(1, one, "hold") + h2::begin_call(3, many) + h2::unary_call(5, "/t.Echo/Wait", "hold"));
   session->drain();
@@ -384,7 +384,7 @@ TEST_F(grpc_frames, a_stop_waits_only_for_plain_calls) {
   EXPECT_TRUE(session->over());
 }
 
-TEST_F(grpc_frames, other_clients_are_told_where_to_go) {
+TEST_F(grpc_frames, clients_that_do_not_speak_grpc_get_an_http_error_with_advice) {
   context.advice = "go elsewhere";
   connect();
   say(h2::header_frame(1,
@@ -400,7 +400,7 @@ TEST_F(grpc_frames, other_clients_are_told_where_to_go) {
   EXPECT_TRUE(session->over());
 }
 
-TEST_F(grpc_frames, a_refused_client_hears_why) {
+TEST_F(grpc_frames, a_refused_connection_gets_the_reason_in_its_goaway_frame) {
   session = std::make_unique<grpc_session>(context, *this, "no room");
   say(h2::preface() + h2::unary_call(1, one, "a"));
   EXPECT_EQ(streams[0].reason, "no room");

@@ -1,4 +1,4 @@
-// The first attempts of users of other systems are refused with an error that leads on.
+// Requests in the style of other systems are refused with an error that shows the right form.
 
 #include "tests/net/http_api_fixture.hpp"
 
@@ -16,7 +16,7 @@ protected:
   }
 };
 
-TEST_F(http_guesses_test, an_unknown_name_gets_the_one_that_was_meant) {
+TEST_F(http_guesses_test, an_unknown_parameter_gets_a_suggestion_of_the_right_name) {
   EXPECT_THAT(detail_of(post("/v1/search", R"({"query":"a"})"), 400), HasSubstr(R"(mean "q"?)"));
   EXPECT_THAT(detail_of(get("/v1/search?q=a&hitsPerPage=5"), 400), HasSubstr(R"(mean "limit"?)"));
   EXPECT_THAT(detail_of(get("/v1/kv?keysOnly=true"), 400), HasSubstr(R"(mean "keys_only"?)"));
@@ -37,7 +37,7 @@ TEST_F(http_guesses_test, without_a_fitting_guess_the_allowed_names_are_listed) 
   EXPECT_THAT(detail_of(get("/v1/cluster?pretty=1"), 400), HasSubstr("none is allowed"));
 }
 
-TEST_F(http_guesses_test, an_unknown_route_gets_the_one_that_does_it) {
+TEST_F(http_guesses_test, an_unknown_route_gets_a_suggestion_of_the_right_one) {
   EXPECT_THAT(detail_of(post("/v1/collections", "{}"), 405), HasSubstr("PUT /v1/collections/NAME"));
   EXPECT_THAT(detail_of(get("/v1/collections/films/search"), 404), HasSubstr("/v1/search?collection=NAME"));
   EXPECT_THAT(detail_of(post("/indexes/films/documents", "[]"), 404), HasSubstr("POST /v1/import"));

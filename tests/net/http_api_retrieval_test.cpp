@@ -25,12 +25,12 @@ protected:
   }
 };
 
-/// Of samples::some_vectors().
+/// The two JSON forms of samples::some_vectors().
 constexpr auto as_lists = R"("vector":[1,-2,0.5],"further_vectors":[[0,3,4]])";
 constexpr auto as_base64 =
     R"("vector":{"base64":"AACAPwAAAMAAAAA/"},"further_vectors":[{"base64":"AAAAAAAAQEAAAIBA"}])";
 
-TEST_F(http_api_retrieval_test, reads_the_parameters) {
+TEST_F(http_api_retrieval_test, retrieval_parameters_are_read_from_query_strings_and_bodies) {
   search_request expected;
   expected.mode = search_mode::semantic;
   expected.like = "\xff";

@@ -67,7 +67,7 @@ TEST_F(http_cors_test, refuses_other_origins_and_names_the_setting) {
     }
 }
 
-TEST(cors_policy, all_origins_need_access_control) {
+TEST(cors_policy, the_wildcard_origin_is_honoured_only_with_access_control) {
   cors_policy policy{{"*"}};
   EXPECT_FALSE(policy.allows("https://shop.example"));
   EXPECT_FALSE(policy.allows("*"));

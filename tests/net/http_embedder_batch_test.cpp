@@ -1,4 +1,4 @@
-// Which text of a batch is to blame, and how fast and how large its requests are.
+// How the HTTP embedder finds the text that makes a batch fail, and adapts the rate and size of its requests.
 
 #include "command/limits.hpp"
 #include "tests/net/http_embedder_fixture.hpp"
@@ -35,7 +35,7 @@ service::script says_later(unsigned status, const std::string& retry_after) {
 
 class http_embedder_batch : public http_embedder_test {
 protected:
-  /// A sign for each text: embedded (+), refused (x), or to be tried again (?).
+  /// Embeds the texts, and returns a sign for each: embedded (+), refused (x), or to be tried again (?).
   std::string outcomes(http_embedder& embedder, const strings& texts,
                        search::text_role role = search::text_role::stored) {
     batch_ = embedder.embed_all(texts, {.role = role});
@@ -64,7 +64,7 @@ TEST_F(http_embedder_batch, only_the_text_that_is_refused_alone_has_failed) {
   }
 }
 
-TEST_F(http_embedder_batch, a_text_without_an_answer_has_not_failed_and_holds_up_no_other) {
+TEST_F(http_embedder_batch, a_text_that_times_out_can_be_retried_and_does_not_block_the_others) {
   for (const unsigned status : {408, 502, 503, 504}) {
     service s{{unless(is_poison, says(status, "no"))}};
     EXPECT_EQ(outcomes(options(s), poisoned_), "++?++") << status;
@@ -72,7 +72,7 @@ TEST_F(http_embedder_batch, a_text_without_an_answer_has_not_failed_and_holds_up
   }
 }
 
-TEST_F(http_embedder_batch, what_meets_every_text_is_an_outage) {
+TEST_F(http_embedder_batch, an_error_for_every_text_is_treated_as_an_outage) {
   for (const unsigned status : {200, 400, 401, 404, 429, 500, 503}) {
     service s{{says(status, "no")}};
     EXPECT_EQ(outcomes(options(s), poisoned_), "?????") << status;
@@ -90,7 +90,7 @@ TEST_F(http_embedder_batch, an_outage_at_any_moment_fails_no_healthy_text) {
   }
 }
 
-TEST_F(http_embedder_batch, a_refused_passage_is_halved_until_it_is_taken) {
+TEST_F(http_embedder_batch, a_refused_passage_is_halved_until_it_is_accepted) {
   service s{{unless([](const std::string& text) { return text.size() > 300; }, says(500, "too large"))}};
   std::string text;
   while (text.size() < 60 * http_embedder_passage_bytes)
@@ -107,18 +107,18 @@ TEST_F(http_embedder_batch, a_refused_passage_is_halved_until_it_is_taken) {
   }
 }
 
-TEST_F(http_embedder_batch, a_query_is_not_cut_down_to_the_part_that_is_taken) {
+TEST_F(http_embedder_batch, a_refused_query_fails_and_is_not_shortened) {
   service s{{unless(is_poison, says(400, "no"))}};
   EXPECT_EQ(outcomes(options(s), {std::string(100, 'a') + " poison"}, search::text_role::query), "x");
 }
 
-TEST_F(http_embedder_batch, a_server_error_is_not_the_error_of_a_caller) {
+TEST_F(http_embedder_batch, a_server_error_for_one_query_is_retryable_and_not_an_outage) {
   service s{{unless(is_poison, says(500, "no"))}};
   EXPECT_EQ(outcomes(options(s), {"poison"}, search::text_role::query), "?");
   EXPECT_EQ(batch_.outage, "") << "other callers are served";
 }
 
-TEST_F(http_embedder_batch, goes_on_where_a_rate_limit_has_stopped_it) {
+TEST_F(http_embedder_batch, a_batch_resumes_where_a_rate_limit_interrupted_it) {
   int count = 0;
   const auto serves = unless(is_poison, says(400, "no"));
   service s{{[&](const request& asked) { return count++ % 6 == 0 ? serves(asked) : answer(429, "slowly"); }}};
@@ -208,7 +208,7 @@ struct rate_limit {
   }
 };
 
-TEST_F(http_embedder_batch, gets_through_a_limit_that_counts_refusals_and_leaves_room_for_queries) {
+TEST_F(http_embedder_batch, embedding_adapts_to_a_rate_limit_and_leaves_capacity_for_queries) {
   for (const int most : {3, 30}) {
     rate_limit limit{most, now_ms_};
     service s{{std::ref(limit)}};
@@ -227,7 +227,7 @@ TEST_F(http_embedder_batch, gets_through_a_limit_that_counts_refusals_and_leaves
   }
 }
 
-TEST_F(http_embedder_batch, one_refusal_neither_slows_nor_shrinks_for_long) {
+TEST_F(http_embedder_batch, a_single_refusal_does_not_lastingly_slow_or_shrink_requests) {
   service s{{says(400, "oh"), gives_vectors(3), says_later(429, "60"), gives_vectors(3)}};
   const auto embedder = http_embedder::make(options(s));
   EXPECT_EQ(outcomes(**embedder, {"a", "b"}), "++");
@@ -243,7 +243,7 @@ TEST_F(http_embedder_batch, a_pause_does_not_quote_the_response_to_another_calle
   EXPECT_THAT(embedder->embed("b").error().detail, ::testing::EndsWith("status 429"));
 }
 
-TEST_F(http_embedder_batch, a_new_key_ends_a_pause) {
+TEST_F(http_embedder_batch, a_new_api_key_ends_a_rate_limit_pause) {
   service s{{says_later(429, "86400"), gives_vectors(3)}};
   auto o = options(s);
   EXPECT_EQ(outcomes(o, {"a"}), "?");
@@ -251,14 +251,14 @@ TEST_F(http_embedder_batch, a_new_key_ends_a_pause) {
   EXPECT_EQ(outcomes(o, {"a"}), "+");
 }
 
-TEST_F(http_embedder_batch, waits_as_long_as_the_body_says) {
+TEST_F(http_embedder_batch, a_retry_delay_in_the_response_body_is_honoured) {
   const std::string body = R"({"error":{"code":429,"details":[{"links":[]},{"retryDelay":"41.5s"}]}})";
   service s{{says(429, "[" + body + "]"), says(200, body), gives_vectors(3)}};
   EXPECT_EQ(outcomes(options(s), {"a"}), "+");
   EXPECT_THAT(waits_, ::testing::ElementsAre(41'500, 41'500));
 }
 
-TEST_F(http_embedder_batch, an_outage_has_the_words_of_the_endpoint_in_any_form) {
+TEST_F(http_embedder_batch, an_outage_quotes_the_error_of_the_endpoint_with_secrets_masked) {
   for (const unsigned status : {200, 400})
     for (const auto* body :
          {R"({"error":{"message":"a\/b or 12345678 expired"}})", R"({"error":"a\/b or 12345678 expired"})",

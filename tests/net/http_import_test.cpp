@@ -1,4 +1,4 @@
-// POST /v1/import without a node. tests/process/test_http_import.py has one.
+// POST /v1/import against a scripted node. tests/process/test_http_import.py tests it with a real one.
 
 #include "net/rest/import_advice.hpp"
 #include "net/rest/import_writer.hpp"
@@ -69,7 +69,7 @@ TEST(http_import, only_an_import_that_changed_nothing_is_refused_as_not_applied)
               AllOf(HasSubstr("500 {"), HasSubstr(R"("written":0,)")));
 }
 
-TEST(http_import, waits_for_a_leader_once_it_has_begun) {
+TEST(http_import, a_started_import_retries_a_bounded_number_of_times_without_a_leader) {
   EXPECT_THAT(imported_with({{1, refusal_kind::no_leader}, {2, refusal_kind::overloaded}}),
               HasSubstr("200 {"));
   std::map<std::size_t, refusal_kind> lasting;
@@ -92,7 +92,7 @@ TEST(http_import, ends_when_the_node_stops_or_lacks_memory) {
   EXPECT_EQ(node.writes, 0U);
 }
 
-TEST(http_import, a_sync_deletes_last_and_says_how_far_it_came) {
+TEST(http_import, a_sync_deletes_after_writing_and_reports_its_progress_on_failure) {
   for (const std::size_t failing : {0U, 2U}) {
     scripted_node node;
     node.stored.items.resize(201, {"c/old", {}, {}, {}, {}});
@@ -108,7 +108,7 @@ TEST(http_import, a_sync_deletes_last_and_says_how_far_it_came) {
   }
 }
 
-TEST(http_import, advice_names_parameters) {
+TEST(http_import, advice_names_http_parameters_instead_of_command_line_flags) {
   const auto advice =
       as_parameters(R"("a \" --type x=y": add --type 'it'\''s due=date-dmy', or --row-numbers; )"
                     "--sheet names another, or --format csv.");

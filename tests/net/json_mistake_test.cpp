@@ -61,12 +61,12 @@ TEST(json_mistakes, have_a_column_and_a_cause) {
   }
 }
 
-TEST(json_mistakes, do_not_include_limits) {
+TEST(json_mistakes, excess_nesting_is_reported_as_a_limit_and_not_as_invalid_json) {
   EXPECT_EQ(check_json("[[[[[]]]]]", 4).error().detail,
             "the JSON exceeds a limit at line 1, column 5: more than 4 arrays and objects are nested");
 }
 
-TEST(json_mistakes, are_placed_in_their_file) {
+TEST(json_mistakes, error_positions_count_from_the_start_of_the_enclosing_file) {
   const auto* text = "{\r\n \"items\": [\r\n  {\"key\":\"a\"},\r\n  {\"key\":\"b\",}\r\n ]\r\n}";
   EXPECT_EQ(refusal_of(text), "not valid JSON at line 4, column 13: a trailing comma; remove it");
   EXPECT_EQ(refusal_of(text, {10, 5}), "not valid JSON at line 13, column 13: a trailing comma; remove it");
@@ -74,7 +74,7 @@ TEST(json_mistakes, are_placed_in_their_file) {
   EXPECT_EQ(refusal_of("{\n\"vector\":[]}"), "\"vector\" is empty (before line 2, column 12)");
 }
 
-TEST(json_mistakes, do_not_include_a_byte_order_mark_before_a_body) {
+TEST(json_mistakes, a_leading_byte_order_mark_is_accepted_and_not_counted_as_a_column) {
   EXPECT_EQ(refusal_of("\xEF\xBB\xBF{}"), "accepted");
   EXPECT_EQ(refusal_of("\xEF\xBB\xBF[1,]"), refusal_of("[1,]"));
 }

@@ -20,7 +20,7 @@ TEST(json_writer, sets_commas_between_members_and_elements_at_every_depth) {
       R"({"empty":{},"rows":[{"of":[],"size":0},{"of":[1,-2],"size":2},{"of":[],"size":0}],"last":true})");
 }
 
-TEST(json_writer, texts_and_names_of_users_stay_text) {
+TEST(json_writer, names_and_strings_are_escaped_and_invalid_utf8_becomes_base64) {
   const std::string name = "a\":1,\"b\n";
   EXPECT_EQ(json_object([&](json_writer& out) { out.add(name, name).add("key", json_bytes{"\xff"}); }),
             R"({"a\":1,\"b\n":"a\":1,\"b\n","key":{"base64":"/w=="}})");

@@ -1,4 +1,5 @@
-// MCP as a translation. tests/process/test_mcp.py has the official client and a real node.
+// The translation between MCP messages and HTTP routes. tests/process/test_mcp.py tests MCP with the official
+// client and a real node.
 
 #include "net/mcp/exchange.hpp"
 #include "net/mcp/tool_page.hpp"
@@ -47,7 +48,7 @@ struct played {
   }
 };
 
-/// The routes give these answers in turn.
+/// Runs an MCP request. The HTTP requests that it makes get `answers`, in order.
 played play(const http_request& request, std::vector<http_response> answers = {},
             const mcp_options& options = writing) {
   played out;
@@ -79,7 +80,7 @@ std::string rows(int count, std::size_t value_bytes) {
   return json::serialize(all);
 }
 
-TEST(mcp, initialize_agrees_on_a_version_that_has_it) {
+TEST(mcp, initialize_negotiates_only_versions_that_have_a_handshake) {
   for (const auto& versions : {std::pair{"2024-11-05", "2024-11-05"}, {"2026-07-28", "2025-11-25"}}) {
     const auto asked = message("initialize", std::string{R"("protocolVersion":")"} + versions.first + '"');
     EXPECT_EQ(play(asked, {anybody()}).at("/result/protocolVersion"), versions.second);
@@ -191,7 +192,7 @@ TEST(mcp, a_failure_to_find_similar_values_keeps_the_matches) {
   EXPECT_EQ(found.output("/warnings/0"), "similar values were not searched: busy");
 }
 
-TEST(mcp, arguments_stay_data) {
+TEST(mcp, tool_arguments_are_escaped_and_keep_their_digits_in_the_http_request) {
   auto request = call("put", R"({"key":"../x?ttl=1s&","value":{"n":12345678901234567890123},"ttl":null})");
   request.authorization = "Bearer t";
   const auto asked = play(request, {answer("{}")}).asked.at(0);
@@ -209,7 +210,7 @@ TEST(mcp, only_a_search_without_a_mode_falls_back_to_words) {
   EXPECT_EQ(play(call("search", R"({"query":"a","mode":"hybrid"})"), {refused}).tool_error(), "no model");
 }
 
-TEST(mcp, a_search_that_waits_for_vectors_in_vain_gets_a_remedy) {
+TEST(mcp, a_semantic_search_that_times_out_suggests_the_text_mode) {
   const auto late = answer(R"({"type":"urn:troupe:problem:index-behind","detail":"late"})", 504);
   EXPECT_THAT(play(call("search", R"({"query":"a","mode":"semantic"})"), {late}).tool_error(),
               HasSubstr("use the mode text"));
@@ -248,7 +249,7 @@ TEST(mcp, a_search_for_all_values_needs_no_model) {
   EXPECT_EQ(play(call("search", R"({"query":"a*"})"), {none, none, none}).output("/mode"), "hybrid");
 }
 
-TEST(mcp, an_outage_is_waited_for_once) {
+TEST(mcp, a_search_that_finds_no_leader_is_not_repeated_in_text_mode) {
   EXPECT_EQ(play(call("search", R"({"query":"a"})"), {answer(R"({"detail":"no leader"})", 503)}).tool_error(),
             "no leader");
 }
@@ -259,7 +260,7 @@ TEST(mcp, a_denial_says_what_is_permitted) {
   EXPECT_THAT(denied.tool_error(), HasSubstr(R"({"read":["notes/"]})"));
 }
 
-TEST(mcp, pages_are_bounded_and_go_on_where_they_end) {
+TEST(mcp, pages_are_bounded_in_bytes_and_give_the_position_of_the_next_page) {
   const auto hits = answer(R"({"total":500,"hits":)" + rows(100, 5'000) + "}");
   const auto found = play(call("search", R"({"limit":100,"offset":7})"), {hits});
   EXPECT_LT(json::serialize(found.output("")).size(), tool_page::bytes_max + 500);

@@ -47,7 +47,7 @@ class actor_loop_test : public testing::Test {
 protected:
   ~actor_loop_test() override { wall_clock_is_ahead = false; }
 
-  /// Ready after so many periods.
+  /// Returns a future that becomes ready when the timer has fired `count` times.
   std::future<void> periods(int count) {
     auto done = std::make_shared<std::promise<void>>();
     EXPECT_TRUE(actor_loop::of(system).repeat(2ms, [done, count]() mutable {
@@ -75,7 +75,7 @@ TEST_F(actor_loop_test, actors_run_on_the_thread_of_the_middleman) {
 }
 
 /// Each request finds the loop asleep, falling asleep or awake; a lost wake-up would leave one unanswered.
-TEST_F(actor_loop_test, other_threads_wake_it) {
+TEST_F(actor_loop_test, messages_from_other_threads_always_wake_the_loop) {
   const auto callers = std::vector{system.spawn(doubler), system.spawn(doubler)};
   std::atomic<int> answered = 0;
   std::vector<std::jthread> threads;

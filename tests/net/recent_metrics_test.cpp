@@ -27,7 +27,7 @@ protected:
   recent_metrics recent;
 };
 
-TEST_F(recent_samples, describe_their_own_interval) {
+TEST_F(recent_samples, a_sample_covers_only_the_requests_of_its_own_interval) {
   auto& changes = prometheus::BuildCounter().Name("troupe_raft_leader_changes_total").Register(registry);
   observe("kv", 5, 1'000);
   sample_at(1);

@@ -71,7 +71,7 @@ TEST_F(request_table_test, a_probe_takes_no_slot_from_clients) {
   EXPECT_FALSE(table.is_open(submit(read_request{})));
 }
 
-TEST_F(request_table_test, full_memory_truncates_results_unless_they_are_needed) {
+TEST_F(request_table_test, results_are_truncated_when_memory_is_full_unless_the_caller_needs_them_whole) {
   budget.memory.max = 0;
   key_value large;
   large.value = blob{std::string(2 * memory_budget::small_answer, 'v')};
@@ -84,7 +84,7 @@ TEST_F(request_table_test, full_memory_truncates_results_unless_they_are_needed)
   EXPECT_EQ(std::get<command_result>(replies.at(1)), applied);
 }
 
-TEST_F(request_table_test, a_caller_that_needs_all_results_never_gets_a_result_without_its_values) {
+TEST_F(request_table_test, a_caller_that_needs_whole_results_gets_outcome_unknown_if_values_are_unread) {
   command_result applied;
   applied.truncated = true; // as for a caller who may only write
   answer(submit(write_request{}, {.whole_answer = true}), applied);
@@ -123,7 +123,7 @@ TEST_F(request_table_test, a_login_that_waits_for_its_hash_has_a_deadline_and_en
   EXPECT_TRUE(loop.requests.empty());
 }
 
-TEST_F(request_table_test, logins_that_the_node_refuses_are_no_guesses) {
+TEST_F(request_table_test, logins_that_the_node_refuses_do_not_count_as_failed_attempts) {
   for (int i = 0; i < 50; ++i) {
     log_in();
     answer(loop.take().id, refusal{refusal_kind::no_leader, 100, "none"});
@@ -131,7 +131,7 @@ TEST_F(request_table_test, logins_that_the_node_refuses_are_no_guesses) {
   }
 }
 
-TEST_F(request_table_test, guesses_at_a_name_are_limited_for_each_address_and_for_all) {
+TEST_F(request_table_test, login_attempts_for_a_user_are_limited_per_address_and_in_total) {
   for (std::size_t address = 1; address <= 7; ++address) {
     for (int i = 0; i < 12; ++i)
       log_in(std::to_string(address));

@@ -72,21 +72,21 @@ protected:
   std::thread thread;
 };
 
-TEST_F(transport_test, agrees_to_its_protocol_only) {
+TEST_F(transport_test, alpn_selects_the_configured_protocol_and_refuses_clients_that_offer_only_others) {
   start("h2");
   EXPECT_EQ(http_client{offering("\x08http/1.1\x02h2")}.protocol(), "h2");
   EXPECT_EQ(http_client{offering("\x08http/1.1\x03h2c")}.receive_line(), std::nullopt);
   EXPECT_EQ(http_client{offering("")}.receive_line(), "nobody");
 }
 
-TEST_F(transport_test, without_a_protocol_ignores_what_clients_offer) {
+TEST_F(transport_test, alpn_is_ignored_if_no_protocol_is_configured) {
   start(nullptr);
   http_client client{offering("\x02h2")};
   EXPECT_EQ(client.protocol(), "");
   EXPECT_EQ(client.receive_line(), "nobody");
 }
 
-TEST_F(transport_test, knows_the_name_in_a_certificate_of_its_authority_only) {
+TEST_F(transport_test, a_client_is_named_only_by_a_valid_certificate_of_the_trusted_authority) {
   start(nullptr);
   EXPECT_EQ(http_client{showing(certificate{"ada", &authority})}.receive_line(), "ada");
   const certificate other{"other"};

@@ -15,7 +15,7 @@ void look_for(liveness& alive, std::chrono::seconds time) {
   }
 }
 
-TEST(liveness, a_busy_thread_makes_progress_and_a_blocked_one_does_not) {
+TEST(liveness, a_blocked_thread_is_reported_and_a_busy_one_is_not) {
   liveness alive;
   alive.watch_this_thread("busy");
   std::promise<void> release;
@@ -30,7 +30,7 @@ TEST(liveness, a_busy_thread_makes_progress_and_a_blocked_one_does_not) {
   release.set_value();
 }
 
-TEST(liveness, a_disk_counts_from_its_last_progress) {
+TEST(liveness, a_hanging_disk_is_reported_after_the_timeout_until_it_recovers) {
   liveness alive;
   alive.disk_hangs(true);
   look_for(alive, liveness::patience - liveness::period);

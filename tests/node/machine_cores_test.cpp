@@ -36,7 +36,7 @@ TEST(machine_cores, the_lowest_limit_of_the_group_and_its_parents_counts) {
             3U);
 }
 
-TEST(machine_cores, version_1_has_two_files) {
+TEST(machine_cores, cgroup_v1_limits_are_read_from_the_quota_and_period_files) {
   std::map<std::string, std::string> files{{"/proc/self/cgroup", "5:cpuset:/\n4:cpu,cpuacct:/docker/0123\n"},
                                            {"/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1\n"},
                                            {"/sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n"}};

@@ -59,7 +59,7 @@ protected:
   const values all = values_in(0, 12);
 };
 
-TEST_F(rocksdb_files, whatever_bit_would_spoil_a_start_is_found_under_the_running_store) {
+TEST_F(rocksdb_files, verifying_an_open_store_finds_every_bit_flip_that_would_break_a_restart) {
   const auto store = open();
   fill(*store);
   std::mt19937_64 random{test_seed()};
@@ -86,7 +86,7 @@ TEST_F(rocksdb_files, whatever_bit_would_spoil_a_start_is_found_under_the_runnin
   EXPECT_TRUE(is_whole() && verified(*store));
 }
 
-TEST_F(rocksdb_files, a_manifest_that_seems_to_end_early_costs_no_table) {
+TEST_F(rocksdb_files, a_truncated_manifest_is_refused_without_deleting_any_table) {
   fill(*open());
   const auto store = open();
   fs::resize_file(manifest(), fs::file_size(manifest()) / 2);
@@ -97,7 +97,7 @@ TEST_F(rocksdb_files, a_manifest_that_seems_to_end_early_costs_no_table) {
   EXPECT_EQ(lost_values(), 0U);
 }
 
-TEST_F(rocksdb_files, joining_tables_loses_no_value_behind_damage_at_the_beginning_of_one) {
+TEST_F(rocksdb_files, merging_a_damaged_table_fails_and_loses_no_value) {
   const auto store = open();
   fill(*store);
   for (const auto& [path, content] : files()) {
@@ -122,7 +122,7 @@ TEST_F(rocksdb_files, salvage_loses_only_the_values_of_a_damaged_block) {
   EXPECT_EQ(lost_values(), 3U);
 }
 
-TEST_F(rocksdb_files, are_closed_to_other_users_also_if_an_earlier_version_made_them) {
+TEST_F(rocksdb_files, files_are_inaccessible_to_other_users_even_if_an_earlier_version_made_them) {
   const auto mask = ::umask(S_IWGRP | S_IWOTH);
   const auto expect_private = [this] {
     for (const auto& [path, content] : files())
@@ -141,7 +141,7 @@ TEST_F(rocksdb_files, are_closed_to_other_users_also_if_an_earlier_version_made_
   ::umask(mask);
 }
 
-TEST_F(rocksdb_files, deletions_that_were_never_compacted_free_their_space_also_above_damage) {
+TEST_F(rocksdb_files, uncompacted_deletions_free_their_space_even_if_a_deleted_value_is_damaged) {
   fill(*open());
   damage(all[5]);
   delete_without_compaction(numbers_of(std::span{all}.first(6)));

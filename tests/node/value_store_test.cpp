@@ -24,7 +24,7 @@ protected:
     ASSERT_TRUE(opened) << opened.error().detail;
     store = *std::move(opened);
   }
-  /// Only root can do this. The store has to be empty.
+  /// Mounts a small file system under the empty store. Returns false if that fails, as it does without root.
   bool use_small_disk() {
     is_mounted_ = ::mount("troupe-test", directory.c_str(), "tmpfs", 0, "size=8m") == 0;
     return is_mounted_;
@@ -88,7 +88,7 @@ TEST_P(value_store_contract, changes_no_file_before_writes_are_allowed) {
   EXPECT_EQ(listed(*store).value(), numbers_of(second));
 }
 
-TEST_P(value_store_contract, finds_a_damaged_value_and_erases_its_neighbours_only_together_with_it) {
+TEST_P(value_store_contract, a_damaged_value_is_detected_and_blocks_erasures_in_its_table_until_erased) {
   ASSERT_TRUE(store->write(first));
   damage(first[50]);
   EXPECT_EQ(code_of(verified(*store)), errc::corrupt);
@@ -112,7 +112,7 @@ TEST_P(value_store_contract, finds_a_removed_file_and_erases_its_values) {
   EXPECT_EQ(listed(*store).value(), numbers_of(second));
 }
 
-TEST_P(value_store_contract, refuses_what_a_full_disk_cannot_take_and_still_frees_whole_extents) {
+TEST_P(value_store_contract, a_full_disk_refuses_writes_but_allows_erasing_whole_extents) {
   if (!use_small_disk()) GTEST_SKIP() << "only root can mount a small file system";
   ASSERT_TRUE(store->write(first) && store->write(second));
   leave_free(100'000);
@@ -128,7 +128,7 @@ TEST_P(value_store_contract, refuses_what_a_full_disk_cannot_take_and_still_free
   EXPECT_TRUE(has_all(*store, std::span{first}.subspan(33)) && has_all(*store, third));
 }
 
-TEST_P(value_store_contract, loses_nothing_wherever_the_space_ends) {
+TEST_P(value_store_contract, no_value_is_lost_wherever_the_disk_runs_full) {
   if (!use_small_disk()) GTEST_SKIP() << "only root can mount a small file system";
   ASSERT_TRUE(store->write(first));
   // The manifest grows into a new page only now and then.

@@ -67,7 +67,7 @@ protected:
   driver cold{storage::state_machine{feature_level_newest, values}}, warm;
 };
 
-TEST_F(values_on_disk, are_sent_as_a_complete_snapshot_from_any_offset) {
+TEST_F(values_on_disk, a_snapshot_is_sent_with_its_values_and_can_be_read_from_any_offset) {
   for (const auto* key : {"a", "b", "c", "a", "d"})
     put(key);
   const auto sparse = snapshot();
@@ -95,7 +95,7 @@ TEST_F(values_on_disk, are_erased_when_no_snapshot_and_no_reader_needs_them) {
   EXPECT_EQ(stored(), 1U);
 }
 
-TEST_F(values_on_disk, stay_shared_after_a_restart_which_erases_later_ones) {
+TEST_F(values_on_disk, a_restart_keeps_shared_values_once_and_erases_those_newer_than_the_snapshot) {
   put("a");
   apply(command_of({{}, {touch_operation{"a", key_end::after(1'000)}}, {}}));
   const auto from = snapshot();
@@ -108,7 +108,7 @@ TEST_F(values_on_disk, stay_shared_after_a_restart_which_erases_later_ones) {
   EXPECT_EQ(storage::digest_of(cold.m), storage::digest_of(warm.m));
 }
 
-TEST_F(values_on_disk, that_are_damaged_or_missing_give_no_result) {
+TEST_F(values_on_disk, a_damaged_value_fails_its_reads_and_a_missing_one_fails_the_restart) {
   put("a");
   const auto from = snapshot();
   disk.flip_bit("/values/0", 7, 1);
@@ -131,7 +131,7 @@ TEST_F(values_on_disk, stay_in_memory_until_they_are_written) {
   EXPECT_EQ(values->usage().cache_bytes, 0U);
 }
 
-TEST_F(values_on_disk, are_not_written_again_after_an_error_of_the_disk) {
+TEST_F(values_on_disk, flushes_keep_failing_after_a_failed_sync) {
   put("a");
   disk.fail(file_op::sync, 1, errc::io_error);
   ASSERT_FALSE(values->tend(false));
@@ -140,7 +140,7 @@ TEST_F(values_on_disk, are_not_written_again_after_an_error_of_the_disk) {
   EXPECT_FALSE(values->tend(false));
 }
 
-TEST_F(values_on_disk, are_written_although_garbage_beside_a_damaged_one_cannot_be_erased) {
+TEST_F(values_on_disk, new_values_are_written_even_if_damage_prevents_erasing_garbage) {
   for (const auto* key : {"a", "b"})
     put(key);
   EXPECT_EQ(stored(), 2U);
@@ -154,7 +154,7 @@ TEST_F(values_on_disk, are_written_although_garbage_beside_a_damaged_one_cannot_
   EXPECT_EQ(stored(), 1U);
 }
 
-TEST(value_garbage, gives_each_extent_its_turn_on_a_full_disk) {
+TEST(value_garbage, an_extent_whose_erasure_failed_is_retried_after_the_other_extents) {
   value_garbage garbage;
   garbage.add({0, 900}, 0);
   garbage.add({value_extent_bytes, 300}, 0);
@@ -165,7 +165,7 @@ TEST(value_garbage, gives_each_extent_its_turn_on_a_full_disk) {
   EXPECT_EQ(garbage.take().bytes, 300U);
 }
 
-TEST_F(values_on_disk, are_read_as_seldom_for_a_graph_of_inner_products_as_for_one_of_cosines) {
+TEST_F(values_on_disk, building_a_vector_graph_reads_few_values_with_cosine_and_inner_product) {
   constexpr std::uint32_t dimension = 256, count = 400;
   for (const auto metric : {vector_metric::cosine, vector_metric::inner_product}) {
     search::vector_settings settings;
@@ -185,7 +185,7 @@ TEST_F(values_on_disk, are_read_as_seldom_for_a_graph_of_inner_products_as_for_o
   }
 }
 
-TEST_F(values_on_disk, give_the_same_hits_from_few_vectors_and_a_saved_graph_from_none) {
+TEST_F(values_on_disk, a_saved_graph_loads_without_reading_vectors_and_searches_read_only_a_few) {
   constexpr std::uint32_t dimension = 64, count = 2'500;
   search::clusters source{search::given_seed(), 10, dimension};
   const auto make = [] { return search::make_engine(search::plain_settings(dimension)); };

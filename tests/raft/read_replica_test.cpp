@@ -80,7 +80,7 @@ protected:
   std::size_t reads = 0;
 };
 
-TEST_F(put_back_voter, is_followed_if_the_replica_has_nothing_that_it_lacks) {
+TEST_F(put_back_voter, a_replica_follows_a_rolled_back_voter_that_has_all_of_its_entries) {
   start_voter({1, 2, 2}, 5);
   connect_replica({1, 2});
   EXPECT_TRUE(found.empty());
@@ -88,40 +88,40 @@ TEST_F(put_back_voter, is_followed_if_the_replica_has_nothing_that_it_lacks) {
   EXPECT_GT(reads, 0U);
 }
 
-TEST_F(put_back_voter, finds_a_longer_log) {
+TEST_F(put_back_voter, the_voter_detects_a_replica_with_a_longer_log) {
   start_voter({1, 2}, 0);
   connect_replica({1, 2, 2, 2, 2});
   expect_found_ahead(5);
 }
 
-TEST_F(put_back_voter, finds_entries_of_its_own_term_also_after_it_has_written_more) {
+TEST_F(put_back_voter, the_voter_detects_lost_entries_of_its_current_term_even_after_new_writes) {
   start_voter({1, 2}, 10);
   const auto term = leader->term().value;
   connect_replica({1, 2, term, term});
   expect_found_ahead(4);
 }
 
-TEST_F(put_back_voter, finds_entries_of_a_later_term_also_after_it_has_written_more) {
+TEST_F(put_back_voter, the_voter_detects_lost_entries_of_a_later_term_even_after_new_writes) {
   start_voter({1, 2}, 10);
   const auto term = leader->term().value + 1;
   connect_replica({1, 2, term, term});
   expect_found_ahead(4);
 }
 
-TEST_F(put_back_voter, finds_other_entries_within_the_log_with_which_it_started) {
+TEST_F(put_back_voter, the_voter_detects_a_replica_whose_entries_conflict_with_its_recovered_log) {
   start_voter({1, 2, 5, 5, 5}, 0);
   connect_replica({1, 2, 2, 2});
   expect_found_ahead(4);
 }
 
-TEST_F(put_back_voter, does_not_lead_the_same_term_again) {
+TEST_F(put_back_voter, a_rolled_back_voter_does_not_lead_the_same_term_again) {
   start_voter({1, 2}, 0, 1);
   const auto first = leader->term();
   start_voter({1, 2}, 0, 2);
   EXPECT_NE(leader->term(), first);
 }
 
-TEST(put_back_voters, skip_terms_in_their_first_election_if_a_replica_may_have_joined) {
+TEST(put_back_voters, the_first_election_skips_terms_if_a_replica_may_have_joined) {
   const member second{node_id{"n2"}, {2, 2}, "n2:7000", "n2:8000", true};
   const auto term_of_campaign = [&](bool expects_read_replicas, bool has_known_leader) {
     auto log = log_of(voter, {1, 2});
@@ -138,7 +138,7 @@ TEST(put_back_voters, skip_terms_in_their_first_election_if_a_replica_may_have_j
   EXPECT_EQ(term_of_campaign(false, false), 3U);
 }
 
-TEST_F(put_back_voter, lets_a_removed_replica_erase_only_entries_that_it_has_too) {
+TEST_F(put_back_voter, a_removed_replica_is_told_of_its_removal_only_if_the_voter_has_its_entries) {
   const auto verdict_on = [this](std::uint64_t term, std::uint64_t index) {
     const hello greeting{replica, {}, {both, true}, false, {term_t{term}, index_t{index}}};
     return check_hello(leader->get_known_members(), greeting).verdict;

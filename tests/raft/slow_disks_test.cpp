@@ -65,7 +65,7 @@ private:
 
 const unsigned timeout = settings{}.election_ticks_max;
 
-TEST(slow_disks, elect_a_leader_that_stays) {
+TEST(slow_disks, a_stable_leader_is_elected_although_syncs_exceed_the_election_timeout) {
   std::mt19937_64 random{test_seed()};
   for (int round = 0; round < 60; ++round) {
     std::vector<std::string> voters{"n1", "n2", "n3", "n4", "n5"};
@@ -91,7 +91,7 @@ TEST(slow_disks, elect_a_leader_that_stays) {
   }
 }
 
-TEST(slow_disks, take_a_transferred_leadership_in_one_term) {
+TEST(slow_disks, a_leadership_transfer_takes_only_one_term) {
   timed_cluster cluster{{"n1", "n2", "n3"}, {{"n1", timeout}, {"n2", timeout}, {"n3", timeout}}};
   const auto first = cluster.leader_within(200 * timeout);
   ASSERT_NE(first, "");
@@ -104,7 +104,7 @@ TEST(slow_disks, take_a_transferred_leadership_in_one_term) {
   EXPECT_EQ(cluster.s.brain(next).get_status().term, before.term + 1);
 }
 
-TEST(slow_disks, do_not_hide_that_the_leader_is_silent) {
+TEST(slow_disks, a_follower_with_a_pending_sync_still_notices_a_silent_leader) {
   stage s{{"n1", "n2", "n3"}};
   s.enter_all();
   s.step("n1", "n3", append_request{term_t{2}, index_t{1}, term_t{1}, index_t{1}, 0, true, {}});

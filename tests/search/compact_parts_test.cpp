@@ -21,7 +21,7 @@ bool lies_in(std::string_view part, const blob& whole) {
   return std::less_equal{}(all.data(), part.data()) && std::less{}(part.data(), all.data() + all.size());
 }
 
-TEST(fact_slots, are_what_was_appended) {
+TEST(fact_slots, appended_slots_are_read_back_unchanged) {
   dice random(seed_of(1));
   fact_slots slots;
   std::vector<slot_t> expected;
@@ -44,7 +44,7 @@ TEST(fact_slots, take_less_than_a_byte_if_they_are_consecutive) {
   EXPECT_LT(slots.memory_bytes(), slots.size() / 2);
 }
 
-TEST(paged_array, keeps_its_elements_and_little_room) {
+TEST(paged_array, elements_survive_resizing_and_memory_overhead_stays_small) {
   dice random(seed_of(4));
   paged_array<std::uint64_t> array;
   std::vector<std::uint64_t> expected;
@@ -97,7 +97,7 @@ TEST(field_columns, have_the_same_facts_packed_and_unpacked) {
   EXPECT_EQ(columns.find(1), nullptr);
 }
 
-TEST(ascending_numbers, are_read_from_any_number_on) {
+TEST(ascending_numbers, iteration_starts_at_the_lower_bound_of_any_number) {
   dice random(seed_of(2));
   std::vector<std::uint64_t> expected{0, UINT64_MAX};
   for (int i = 0; i < 500; ++i)
@@ -124,7 +124,7 @@ TEST(keyword_table, refers_to_the_value_of_a_rare_keyword) {
   EXPECT_TRUE(lies_in(table.text(id).view(), first));
   const blob second{R"({"price":1,"name":"harbour lights"})"};
   EXPECT_EQ(table.acquire("harbour lights", second, first), id);
-  EXPECT_EQ(table.acquire("harbour lights", second, first), id); // in another field
+  EXPECT_EQ(table.acquire("harbour lights", second, first), id); // the same keyword in another field
   EXPECT_TRUE(lies_in(table.text(id).view(), second));
   EXPECT_EQ(table.text(id), "harbour lights");
 }
@@ -157,7 +157,7 @@ TEST(keyword_table, keeps_no_value_in_memory_that_is_much_larger_than_its_keywor
   EXPECT_FALSE(is_shared(100, 10'000));
 }
 
-TEST(keyword_table, is_a_counted_set) {
+TEST(keyword_table, random_acquires_and_releases_agree_with_a_reference_counted_set) {
   dice random(seed_of(3));
   keyword_table table;
   std::map<std::string, std::uint32_t> expected;
@@ -206,7 +206,7 @@ TEST(keyword_table, packs_uuids_and_keeps_every_text_that_only_looks_like_one) {
   }
 }
 
-TEST(short_texts, are_found_however_new_they_are) {
+TEST(short_texts, texts_are_found_by_hash_both_right_after_insertion_and_later) {
   slot_table slots;
   short_texts texts;
   const std::array<std::uint32_t, 3> hashes{0, 500, 996};
@@ -227,7 +227,7 @@ TEST(short_texts, are_found_however_new_they_are) {
   }
 }
 
-TEST(short_texts, follow_documents_that_move) {
+TEST(short_texts, texts_are_still_found_after_their_documents_move_to_other_slots) {
   inverted_index index;
   const auto put = [&](doc_id d, std::string_view word) {
     index.add_part("", std::vector<occurrence>{{word, 0}});

@@ -29,7 +29,7 @@ protected:
              2);
   }
 
-  /// The keys, or the refusal.
+  /// Returns the keys of the hits in this sort order, or the refusal.
   std::string sorted(const std::string& text, std::string query = {}) const {
     search_request ask;
     ask.query = std::move(query);
@@ -65,7 +65,7 @@ TEST_F(engine_browse, finds_all_values_without_words) {
   }
 }
 
-TEST_F(engine_browse, reads_the_orders_of_other_languages) {
+TEST_F(engine_browse, sort_accepts_the_syntax_of_other_query_languages) {
   for (const auto* text : {"price:desc", "price:DESC", "price:Desc", "price DESC", "price: desc", " -price ",
                            "price:-1", "price:descending", "\"price\" desc", "`price`:desc",
                            "ORDER BY price DESC NULLS LAST", "price:desc,"})
@@ -79,13 +79,13 @@ TEST_F(engine_browse, reads_the_orders_of_other_languages) {
   EXPECT_EQ(sorted("made"), "bca") << "by time, not by text";
 }
 
-TEST_F(engine_browse, takes_a_whole_text_for_the_field_of_that_name) {
+TEST_F(engine_browse, a_sort_text_that_equals_a_field_name_sorts_by_that_field) {
   EXPECT_EQ(sorted("short desc"), "bac");
   EXPECT_EQ(sorted("short desc:desc"), "abc");
   EXPECT_EQ(sorted("\"short desc\",name"), "bac");
 }
 
-TEST_F(engine_browse, refuses_other_orders_with_its_own_spelling) {
+TEST_F(engine_browse, an_invalid_sort_is_refused_with_an_example_of_the_right_syntax) {
   for (const auto* text :
        {"price:dsc", "price name", "price;name", "-price:asc", "\"price\" down", "lower(name)", "desc(price)",
         "price(missing_values: first):desc", "_geoPoint(1,2):asc", R"(["price:desc"])"})
@@ -96,7 +96,7 @@ TEST_F(engine_browse, refuses_other_orders_with_its_own_spelling) {
     EXPECT_THAT(sorted(text), HasSubstr("needs the name")) << text;
 }
 
-TEST_F(engine_browse, sends_to_an_older_node_only_what_it_orders_alike) {
+TEST_F(engine_browse, new_sort_forms_and_search_warnings_need_feature_level_10) {
   for (const auto& [text, level] : {std::pair{"price:desc", 4U}, {"price,name", 10U}, {"short desc", 10U}}) {
     search_request ask;
     ASSERT_EQ(read_sort(text, ask), "");
@@ -133,7 +133,7 @@ TEST_F(engine_browse, warns_of_unknown_fields) {
   EXPECT_EQ(warnings("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1").size(), 8U);
 }
 
-TEST_F(engine_browse, warns_of_other_languages_that_are_valid_filters) {
+TEST_F(engine_browse, a_valid_filter_that_looks_like_another_query_language_gets_a_warning) {
   put_json(shop, "d", R"({"name":"x|y*"})", 4);
   for (const auto& [filter, says] : {std::pair{"where price>5", "price<20 colour=red"},
                                      {"price>5 LIMIT 1", "parameters"},
@@ -203,8 +203,8 @@ TEST(engine_browse_model, ties_are_in_the_order_of_the_keys) {
   }
 }
 
-/// Against stable sorts by one key at a time, from the last key to the first.
-TEST(engine_browse_model, pages_of_several_keys_are_those_of_one_order) {
+/// The expected order comes from stable sorts by one sort key at a time, from the last to the first.
+TEST(engine_browse_model, pages_sorted_by_several_fields_agree_with_a_stable_sort) {
   std::mt19937_64 random{test_seed()};
   struct row {
     std::string key;

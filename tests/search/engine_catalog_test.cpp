@@ -96,7 +96,7 @@ TEST(catalog, the_former_index_answers_and_follows_writes_until_the_new_one_is_c
   EXPECT_EQ(s.find("old"), keys{});
 }
 
-TEST(catalog, no_index_hides_at_once_and_searches_wait_for_its_end) {
+TEST(catalog, disabling_an_index_hides_values_at_once_and_enabling_it_makes_searches_wait) {
   store s;
   s.put("secret/1", R"({"a":"word"})");
   s.change("secret", {{"secret/", false}});
@@ -111,7 +111,7 @@ TEST(catalog, no_index_hides_at_once_and_searches_wait_for_its_end) {
   EXPECT_EQ(s.find("word"), keys{"secret/1"});
 }
 
-TEST(catalog, a_caller_learns_nothing_of_other_keys) {
+TEST(catalog, unreadable_keys_influence_neither_search_results_nor_listings) {
   const auto seen = [](int secrets) {
     store s;
     s.change("mixed", {{"m/"}});
@@ -159,7 +159,7 @@ TEST(catalog, lists_the_least_nested_fields_with_the_types_of_live_values) {
 struct poor_graphs : store {
   static constexpr std::uint32_t dimension = 24;
 
-  /// `secrets`: so many values follow each open one, next to it in meaning.
+  /// Stores `secrets` unreadable values with similar vectors after each readable one.
   explicit poor_graphs(int secrets, const std::vector<std::string>& collections) {
     auto settings = plain_settings(dimension);
     settings.vectors->m = 2;
@@ -204,7 +204,7 @@ struct poor_graphs : store {
 
 const key_ranges open_keys{{"a/open/"}};
 
-TEST(catalog, the_reader_of_a_whole_collection_walks_its_graph_which_tells_nothing_of_other_keys) {
+TEST(catalog, a_caller_who_may_read_a_whole_collection_uses_its_graph_and_learns_nothing_of_other_keys) {
   const auto exact = poor_graphs{0, {}}.seen_with(open_keys);
   const poor_graphs alone{0, {"a/open/"}};
   const poor_graphs among_secrets{2, {"a/open/"}};
@@ -217,7 +217,7 @@ TEST(catalog, the_reader_of_a_whole_collection_walks_its_graph_which_tells_nothi
   EXPECT_EQ(among_secrets.seen_with(fewer), poor_graphs(0, {}).seen_with(fewer));
 }
 
-TEST(catalog, no_graph_that_has_held_unreadable_keys_is_walked) {
+TEST(catalog, vector_search_is_exact_if_the_graph_has_ever_held_unreadable_keys) {
   const auto exact = poor_graphs{0, {}}.seen_with(open_keys);
   for (const auto& before : {std::vector<std::string>{}, {"a/"}}) {
     poor_graphs s{2, before};
@@ -316,7 +316,7 @@ TEST(catalog, a_search_over_collections_warns_only_of_fields_that_none_has) {
   EXPECT_EQ(search_in(s.index, asked).part, "filter");
 }
 
-TEST(catalog, every_indexed_value_is_found_once_whatever_changes_and_the_end_is_a_new_index) {
+TEST(catalog, random_changes_keep_each_value_found_once_and_end_in_the_state_of_a_fresh_index) {
   std::mt19937_64 random{test_seed()};
   const keys prefixes{"", "a", "aa", "ab", "aab", "b", "ba"};
   for (int round = 0; round < 60; ++round) {
@@ -404,7 +404,7 @@ TEST(catalog, a_prefix_that_the_node_does_not_index_has_a_warning) {
   EXPECT_EQ(s.answer(asked).warnings, (keys{"prefix: the collection b has no vectors", left_out}));
 }
 
-TEST(catalog, a_search_may_meet_vectors_until_a_rebuild_has_dropped_them) {
+TEST(catalog, a_range_counts_as_having_vectors_until_a_rebuild_has_dropped_them) {
   store s;
   s.put("b/1", R"({"t":"tea"})");
   auto asked = semantic_ask_of({});

@@ -13,7 +13,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-TEST(sorted_partial_matches, get_a_warning_unless_the_caller_has_chosen_them) {
+TEST(sorted_partial_matches, sorting_partial_matches_gets_a_warning_unless_fill_is_set) {
   store s;
   s.add_collection("c", {},
                    {R"({"a":"sleeping bag","price":50})", R"({"a":"rope in a bag","price":5})",
@@ -56,7 +56,7 @@ TEST(optional_stop_words, are_not_needed_for_a_match_but_rank_it) {
   EXPECT_THAT(keys_of(found("the who", true)), ElementsAre("c/3"));
 }
 
-TEST(a_text_that_is_the_query, leads_the_numbers_that_equal_or_continue_it) {
+TEST(a_text_that_is_the_query, a_text_equal_to_a_numeric_query_ranks_above_matching_numbers) {
   keys books{R"({"title":"1984","about":"A long account of a state that watches all of its citizens"})",
              R"({"title":"Emma","votes":1984})", R"({"title":"Ivanhoe","votes":19843})",
              R"({"title":"All about 1815"})", R"({"title":"Waverley","year":1815})"};
@@ -74,7 +74,7 @@ TEST(a_text_that_is_the_query, leads_the_numbers_that_equal_or_continue_it) {
   }
 }
 
-TEST(a_value_that_is_no_word, gets_the_filter_that_finds_it) {
+TEST(a_value_that_is_no_word, a_query_for_an_unsearched_value_suggests_the_filter_that_finds_it) {
   store s;
   s.add_collection("c", {},
                    {R"({"title":"Emma","isbn":439023483,"net price":-2.5})", R"({"title":"Ivanhoe"})"});
@@ -99,7 +99,7 @@ TEST(a_value_that_is_no_word, gets_the_filter_that_finds_it) {
     EXPECT_THAT(s.answer(plain_ask_of(query)).warnings, IsEmpty()) << query;
 }
 
-TEST(a_filter_with_a_leading_zero, is_told_of_the_number_without_it) {
+TEST(a_filter_with_a_leading_zero, a_warning_names_the_stored_number_without_the_zero) {
   store s;
   s.add_collection("c", {}, {R"({"isbn":316015849})", R"({"isbn":"043965548X"})", R"({"isbn":"007"})"});
   search_request asked;
@@ -113,7 +113,7 @@ TEST(a_filter_with_a_leading_zero, is_told_of_the_number_without_it) {
   }
 }
 
-TEST(passages_of_a_hybrid_search, are_chosen_by_words_too) {
+TEST(passages_of_a_hybrid_search, passages_are_ranked_by_matching_words_as_well_as_by_vectors) {
   model_store s;
   s.put_passages("a", "The root of a path. Set root_path here. A proxy.",
                  {{{0, 19}, {20, 39}, {40, 48}}, {1, 0, 4, 3, 3, 4}});
@@ -137,7 +137,7 @@ TEST(passages_of_a_hybrid_search, are_chosen_by_words_too) {
   EXPECT_EQ(numbers(hybrid_ask_of("root_path of the application", {1, 0})).at(0), 1U);
 }
 
-TEST(a_russian_beginning, is_found_with_and_without_the_dots_of_yo) {
+TEST(a_russian_beginning, a_typed_prefix_matches_with_and_without_the_dots_of_yo) {
   for (const auto* language : {"russian", "english"}) {
     store s;
     s.add_collection("c", {.prefix = {}, .language = language},
@@ -164,7 +164,7 @@ TEST(text_with_ruby, is_found_by_its_characters_and_by_its_reading) {
             "学 がっ 校 こう へ行く");
 }
 
-TEST(a_point, may_be_two_columns_with_dotted_names) {
+TEST(a_point, latitude_and_longitude_may_be_two_fields_with_dotted_names) {
   store s;
   s.add_collection("c", {.prefix = {}, .geo = {"at", "shop.at"}},
                    {R"({"at.lat":1,"name":"x","at.lng":"2","at.name":"y"})",

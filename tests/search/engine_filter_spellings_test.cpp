@@ -79,7 +79,7 @@ protected:
   value_filter watch{*plain_settings(0).text};
 };
 
-TEST_F(filter_spellings, of_javascript) {
+TEST_F(filter_spellings, javascript_syntax_finds_the_intended_keys) {
   expect_keys({{"!(colour=red)", "bcd"},
                {"! (colour == 'red')", "bcd"},
                {"!colour=red", "bcd"},
@@ -97,7 +97,7 @@ TEST_F(filter_spellings, of_javascript) {
                {"by == 'O\\'Brien'", "a"}});
 }
 
-TEST_F(filter_spellings, of_python) {
+TEST_F(filter_spellings, python_syntax_finds_the_intended_keys) {
   expect_keys({{"colour == 'red' or colour == 'blue'", "ab"},
                {"price > 1 and not colour == 'red'", "bc"},
                {"not (price < 6 or price > 10)", "cd"},
@@ -115,7 +115,7 @@ TEST_F(filter_spellings, of_python) {
                {"10 > price", "ac"}});
 }
 
-TEST_F(filter_spellings, of_sql) {
+TEST_F(filter_spellings, sql_syntax_finds_the_intended_keys) {
   expect_keys({{"colour = 'light blue'", "c"},
                {"colour <> 'red'", "bc"},
                {"by = 'O''Brien'", "a"},
@@ -136,7 +136,7 @@ TEST_F(filter_spellings, of_sql) {
                {"colour = NULL", "d"}});
 }
 
-TEST_F(filter_spellings, of_lucene) {
+TEST_F(filter_spellings, lucene_syntax_finds_the_intended_keys) {
   expect_keys({{"price:[5 TO 10]", "ac"},
                {"price:{5 TO 20}", "c"},
                {"price:{5 TO 20]", "bc"},
@@ -149,7 +149,7 @@ TEST_F(filter_spellings, of_lucene) {
                {"*:*", "abcd"}});
 }
 
-TEST_F(filter_spellings, of_typesense) {
+TEST_F(filter_spellings, typesense_syntax_finds_the_intended_keys) {
   expect_keys({{"colour:=blue", "b"},
                {"colour:= light blue && price:>5", "c"},
                {"colour:=`light blue`", "c"},
@@ -176,7 +176,7 @@ TEST_F(filter_spellings, of_typesense) {
                {"zip:=12345", "ab"}});
 }
 
-TEST_F(filter_spellings, of_meilisearch) {
+TEST_F(filter_spellings, meilisearch_syntax_finds_the_intended_keys) {
   expect_keys({{"colour IN [red, 'light blue',]", "ac"},
                {"colour NOT IN [red]", "bcd"},
                {"NOT colour IN [red]", "bcd"},
@@ -192,7 +192,7 @@ TEST_F(filter_spellings, of_meilisearch) {
                {"[]", "abcd"}});
 }
 
-TEST_F(filter_spellings, of_word_processors) {
+TEST_F(filter_spellings, typographic_quotes_and_comparison_signs_find_the_intended_keys) {
   expect_keys({{"colour=\u201Clight blue\u201D", "c"},
                {"colour = \u2018light blue\u2019", "c"},
                {"colour=\u201Elight blue\u201C", "c"},
@@ -202,7 +202,7 @@ TEST_F(filter_spellings, of_word_processors) {
                {"colour \u2260\u00A0red", "bc"}});
 }
 
-TEST_F(filter_spellings, of_times) {
+TEST_F(filter_spellings, dates_and_times_in_common_formats_find_the_intended_keys) {
   expect_keys({{"made>2024-03-01", "ac"},
                {"made>2024-03-01 12:00:00", "a"},
                {"made>=2024-03-01 12:00 price>6", "c"},
@@ -214,7 +214,7 @@ TEST_F(filter_spellings, of_times) {
                {"2024-03-01<=made<2024-03-02", "c"}});
 }
 
-TEST_F(filter_spellings, that_were_right_before) {
+TEST_F(filter_spellings, native_filters_that_resemble_other_syntaxes_keep_their_meaning) {
   expect_keys({{"made in china", "d"},
                {"made in (china OR japan)", "d"},
                {"china or not", "d"},
@@ -233,7 +233,7 @@ TEST_F(filter_spellings, that_were_right_before) {
                {"price <= 20 light", "c"}});
 }
 
-TEST_F(filter_spellings, that_are_also_sentences_find_them) {
+TEST_F(filter_spellings, a_sentence_that_resembles_a_condition_is_searched_as_words) {
   add("e", R"({"text":"this is true: value is null, key not in (cache), timeout between 1 and 5"})");
   add("f", R"({"text":"error: timeout !important","error":"E5","band":"'til"})");
   expect_keys({{"made in (china)", "d"},
@@ -257,7 +257,7 @@ TEST_F(filter_spellings, that_are_also_sentences_find_them) {
   EXPECT_EQ(watched("value is null"), "abcdef");
 }
 
-TEST_F(filter_spellings, of_times_keep_all_digits) {
+TEST_F(filter_spellings, times_are_compared_and_sorted_with_all_fractional_digits) {
   add("e", R"({"at":"2024-03-01T00:00:00.1234568Z"})");
   add("f", R"({"at":"2024-03-01T01:00:00.123456700+01:00"})");
   add("g", R"({"at":"2024-03-01T00:00:00.123456Z"})");
@@ -272,7 +272,7 @@ TEST_F(filter_spellings, of_times_keep_all_digits) {
   EXPECT_EQ(keys_of(answer_of(shop, ask)), (keys{"g", "f", "e"}));
 }
 
-TEST_F(filter_spellings, without_an_equal_are_refused_with_ours) {
+TEST_F(filter_spellings, unsupported_syntax_is_refused_with_an_example_of_the_native_syntax) {
   const std::vector<spelling> table{{"colour LIKE 'r%'", "name:begin*"},
                                     {"colour not like \"%e\"", "name:begin*"},
                                     {"colour CONTAINS re", "name:word"},
@@ -317,7 +317,7 @@ TEST_F(filter_spellings, without_an_equal_are_refused_with_ours) {
   }
 }
 
-TEST_F(filter_spellings, in_a_query_are_signs_and_never_words) {
+TEST_F(filter_spellings, a_query_accepts_foreign_symbols_but_reads_foreign_keywords_as_words) {
   const std::vector<spelling> table{{"colour=red or colour='light blue'", "ac"},
                                     {"red || light", "ac"},
                                     {"blue && !(colour=blue)", "c"},
@@ -331,7 +331,7 @@ TEST_F(filter_spellings, in_a_query_are_signs_and_never_words) {
     EXPECT_EQ(joined(shop.search(text_ask_of(query))), expected) << query;
 }
 
-TEST_F(filter_spellings, of_facets_find_what_was_counted) {
+TEST_F(filter_spellings, the_filter_for_a_facet_value_finds_as_many_keys_as_the_facet_counted) {
   search_request ask;
   ask.facets = {{"flag"}, {"made"}, {"zip"}, {"pool"}, {"by"}, {"t"}, {"in stock"}};
   for (const auto& facet : answer_of(shop, ask).facets)

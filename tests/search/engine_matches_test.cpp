@@ -62,7 +62,7 @@ struct matches : testing::Test, store {
   }
 };
 
-TEST_F(matches, come_in_key_order_from_all_engines_whatever_rules_say) {
+TEST_F(matches, matches_come_in_key_order_from_all_collections_and_ignore_pin_and_hide_rules) {
   change("b", {{.prefix = "p/b/", .rules = {{.query = "*", .pin = {"p/b/3"}, .hide = {"p/b/1"}}}}});
   for (const auto* key : {"q", "p/c", "p/b/3", "p/b/2", "p/b/1", "p/a", "o"})
     put(key, R"({"old":true})");
@@ -72,7 +72,7 @@ TEST_F(matches, come_in_key_order_from_all_engines_whatever_rules_say) {
   EXPECT_EQ(deleted, (keys{"p/a", "p/b/1", "p/b/2", "p/b/3", "p/c"}));
 }
 
-TEST_F(matches, are_judged_alone_with_the_settings_of_their_collection) {
+TEST_F(matches, each_value_is_matched_with_the_settings_of_its_own_collection) {
   add_collection("de", {.prefix = {}, .fields = {"t"}, .language = "german", .html = {"t"}},
                  {R"({"t":"H&auml;user","u":"alt"})", R"({"t":"<p class='haus'>Hof"})", R"({"u":"Haus"})"});
   change("p", {{.prefix = "p/", .language = "english"}});
@@ -83,14 +83,14 @@ TEST_F(matches, are_judged_alone_with_the_settings_of_their_collection) {
   EXPECT_EQ(deleted, (keys{"de/0", "p/1"}));
 }
 
-TEST_F(matches, keep_their_meaning_when_time_passes_and_a_field_vanishes) {
+TEST_F(matches, a_filter_keeps_its_meaning_across_pages_when_time_passes_and_a_field_vanishes) {
   add_collection("p", {}, {R"({"a":1})", R"({"a":1})", R"({"t":"2027-01-01"})", R"({"t":"2027-01-14"})"});
   before_write = [&] { clock_ms *= 2; };
   EXPECT_EQ(erase_where("NOT (a is null) OR t<now-7d"), "");
   EXPECT_EQ(deleted, (keys{"p/0", "p/1", "p/2"}));
 }
 
-TEST_F(matches, that_are_written_meanwhile_are_checked_again) {
+TEST_F(matches, a_match_that_is_overwritten_during_the_deletion_is_checked_again) {
   add_collection("p", {}, std::vector<std::string>(5, R"({"a":1})"));
   before_write = [&, first = true]() mutable {
     put("p/3", R"({"a":1})");
@@ -103,7 +103,7 @@ TEST_F(matches, that_are_written_meanwhile_are_checked_again) {
   EXPECT_EQ(std::tuple(progress.matched, progress.changed, progress.conflicts), std::tuple(4U, 3U, 1U));
 }
 
-TEST_F(matches, need_a_filter_that_leaves_no_doubt) {
+TEST_F(matches, an_empty_or_ambiguous_filter_is_refused_and_deletes_nothing) {
   const std::string word(70, 'x');
   add_collection("p", {.prefix = {}, .fields = {"t"}}, {R"({"price":1,"u":"new","t":")" + word + "a\"}"});
   for (const auto* filter :
@@ -120,7 +120,7 @@ TEST_F(matches, need_a_filter_that_leaves_no_doubt) {
 
 using texts = std::map<std::string, std::string>;
 
-TEST_F(matches, are_refused_for_a_slip_that_would_widen_them) {
+TEST_F(matches, a_filter_with_a_likely_mistake_that_would_match_more_keys_is_refused) {
   for (const auto& [filter, advice] : texts{{R"(id NOT IN ["1"])", "write id=1"},
                                             {R"(id NOT IN [1, "2"])", "write id=2"},
                                             {R"(["id:!=\"1\""])", "write id=1"},
@@ -145,7 +145,7 @@ TEST_F(matches, are_refused_for_a_slip_that_would_widen_them) {
   EXPECT_EQ(deleted, keys{});
 }
 
-TEST_F(matches, are_not_refused_for_what_only_resembles_a_slip) {
+TEST_F(matches, a_correct_filter_that_resembles_a_mistake_is_accepted) {
   add_shop();
   how.dry_run = true;
   for (const auto* filter :
@@ -160,7 +160,7 @@ TEST_F(matches, are_not_refused_for_what_only_resembles_a_slip) {
   EXPECT_EQ(erase_where("city!=New York"), "");
 }
 
-TEST_F(matches, and_searches_name_the_spelling_that_would_match) {
+TEST_F(matches, a_filter_with_the_wrong_type_or_case_gets_a_warning_with_the_right_spelling) {
   add_shop();
   put("outside", R"({"room":"hall"})");
   for (const auto& [filter, advice] : texts{{R"(id IN ["1"])", "write id=1"},
@@ -175,7 +175,7 @@ TEST_F(matches, and_searches_name_the_spelling_that_would_match) {
   EXPECT_EQ(deleted, keys{});
 }
 
-TEST_F(matches, and_their_warnings_depend_only_on_readable_values_of_the_range) {
+TEST_F(matches, refusals_and_warnings_depend_only_on_readable_values_in_the_range) {
   put("p/1", R"({"id":1,"city":"Boston"})");
   put("q/1", R"({"id":"1","city":"New York"})");
   EXPECT_THAT(erase_where(R"(-id="1")"), HasSubstr("write id=1"));
@@ -185,7 +185,7 @@ TEST_F(matches, and_their_warnings_depend_only_on_readable_values_of_the_range) 
   EXPECT_THAT(warnings_of_search(R"(id="1")"), HasSubstr("only numbers"));
 }
 
-TEST_F(matches, never_take_the_name_of_a_field_for_a_word) {
+TEST_F(matches, a_field_name_in_a_condition_is_never_searched_as_a_word) {
   add_collection("p", {},
                  {R"({"stock":0})", R"({"made":"china"})", R"({"stock":9,"returns":0,"note":"in stock"})",
                   R"({"note":"made in China"})"});
@@ -193,7 +193,7 @@ TEST_F(matches, never_take_the_name_of_a_field_for_a_word) {
   EXPECT_EQ(deleted, (keys{"p/0", "p/1"}));
 }
 
-TEST_F(matches, of_a_range_hold_by_both_readings_of_an_array) {
+TEST_F(matches, a_range_matches_an_array_only_if_one_element_is_within_both_bounds) {
   for (const auto& [filter, expected] :
        std::map<std::string, keys>{{"sizes 39 TO 41", {"p/1"}},
                                    {"39<=sizes<=41", {"p/1"}},
@@ -207,7 +207,7 @@ TEST_F(matches, of_a_range_hold_by_both_readings_of_an_array) {
   }
 }
 
-TEST_F(matches, take_lists_as_long_as_those_of_a_search) {
+TEST_F(matches, a_list_in_a_filter_has_the_same_length_limit_as_in_a_search) {
   add_shop();
   std::string list = "id NOT IN [2";
   for (std::size_t i = 1; i < limits::search_list_max; ++i)
@@ -217,7 +217,7 @@ TEST_F(matches, take_lists_as_long_as_those_of_a_search) {
   EXPECT_EQ(deleted, keys{"p/0"});
 }
 
-TEST_F(matches, of_words_get_a_warning_and_are_refused_if_strict) {
+TEST_F(matches, a_filter_by_words_gets_a_warning_and_is_refused_in_strict_mode) {
   add_collection("p", {}, {R"({"status":"expired"})", R"({"status":"not expired"})", "[1]"});
   how.dry_run = true;
   EXPECT_EQ(erase_where("status:expired"), "");
@@ -231,7 +231,7 @@ TEST_F(matches, of_words_get_a_warning_and_are_refused_if_strict) {
   EXPECT_EQ(progress.skipped, 1U);
 }
 
-TEST_F(matches, of_an_exclusion_that_excludes_nothing_get_a_warning_and_are_refused_if_strict) {
+TEST_F(matches, an_exclusion_that_excludes_nothing_gets_a_warning_and_is_refused_in_strict_mode) {
   put("p/1", R"({"run":1,"by":{"name":"a"}})");
   put("q/1", R"({"keep":true})");
   for (const bool strict : {false, true}) {
@@ -244,7 +244,7 @@ TEST_F(matches, of_an_exclusion_that_excludes_nothing_get_a_warning_and_are_refu
   }
 }
 
-TEST_F(matches, need_every_value_of_the_range_to_be_wholly_indexed) {
+TEST_F(matches, a_filter_is_refused_if_a_value_in_the_range_is_not_fully_indexed) {
   std::string wide = "{";
   std::string many = R"({"keep":[)";
   for (std::size_t i = 0; i < fields_per_document_max; ++i)
@@ -265,7 +265,7 @@ TEST_F(matches, need_every_value_of_the_range_to_be_wholly_indexed) {
   EXPECT_EQ(deleted, keys{});
 }
 
-TEST_F(matches, need_an_index_of_the_whole_range_with_its_current_settings) {
+TEST_F(matches, a_filter_is_refused_unless_the_whole_range_is_indexed_with_its_current_settings) {
   auto narrow = plain_settings(2);
   narrow.scope.prefixes = {"p/"};
   index = catalog::make(narrow).value();

@@ -39,9 +39,10 @@ protected:
       text += "0123456789abcdef"[random() % 16];
     return text;
   }
-  /// So few of them need fewer short groups than real ones have, if those are to repeat likewise.
+  /// Returns a UUID whose short groups have only 256 values, so that they repeat in this small sample as
+  /// often as they would in real data.
   std::string uuid() { return hex(8) + "-00" + hex(2) + "-40" + hex(2) + "-80" + hex(2) + "-" + hex(12); }
-  /// About by Zipf's law.
+  /// Returns a random word. The frequencies roughly follow Zipf's law.
   std::string word() {
     const auto rank =
         static_cast<std::uint64_t>(std::pow(2'000.0, static_cast<double>(random() % 10'000) / 1e4));
@@ -92,13 +93,14 @@ protected:
   }
   double allocated() const { return counts_allocations ? heap_bytes() - heap_before : reported(); }
 
-  /// `times`: of the logical bytes.
+  /// Builds the indexes, and expects that they allocate less than `times` the logical bytes, and report about
+  /// as much as they allocate.
   void expect_at_most(double times) {
     load();
     EXPECT_LT(allocated() / logical_bytes, times);
     EXPECT_NEAR(reported() / allocated(), 1, 0.2);
   }
-  /// All but the first `kept`.
+  /// Deletes all values but the first `kept`, and expects that their memory is freed.
   void expect_freed_by_deleting(std::size_t kept = 0) {
     constexpr double allocator_cache_bytes = 256 * 1024; // glibc counts what its thread cache has as used
     constexpr double kept_value_bytes = 16 * 1024;
@@ -121,14 +123,14 @@ protected:
   std::optional<catalog> index;
 };
 
-TEST_F(index_memory, of_log_lines) {
+TEST_F(index_memory, memory_for_log_lines_is_bounded_reported_and_freed) {
   for (int n = 0; n < 4'000; ++n)
     add("log/", "2025-06-15T15:06:40Z INFO request_id=" + uuid() + " GET /api/orders status=200 took 12 ms");
   expect_at_most(1.8);
   expect_freed_by_deleting();
 }
 
-TEST_F(index_memory, of_lists_of_uuids) {
+TEST_F(index_memory, memory_for_lists_of_uuids_is_bounded_reported_and_freed) {
   for (int n = 0; n < 200; ++n)
     add("group/", R"({"members":[")" + joined(50, R"(",")", [&] { return uuid(); }) + "\"]}",
         media_type::json);
@@ -136,7 +138,7 @@ TEST_F(index_memory, of_lists_of_uuids) {
   expect_freed_by_deleting(1);
 }
 
-TEST_F(index_memory, of_objects_that_are_maps) {
+TEST_F(index_memory, memory_for_objects_with_unique_field_names_is_bounded_reported_and_freed) {
   const auto member = [&] { return "\"user_" + hex(8) + "\":" + std::to_string(random() % 100); };
   for (int n = 0; n < 1'000; ++n)
     add("map/", "{" + joined(20, ",", member) + "}", media_type::json);
@@ -144,7 +146,7 @@ TEST_F(index_memory, of_objects_that_are_maps) {
   expect_freed_by_deleting(1);
 }
 
-TEST_F(index_memory, of_words_in_many_collections) {
+TEST_F(index_memory, memory_for_words_in_many_collections_is_bounded_reported_and_freed) {
   for (int c = 0; c < 40; ++c) {
     add_collection("t" + std::to_string(c));
     for (int n = 0; n < 60; ++n)
@@ -154,7 +156,7 @@ TEST_F(index_memory, of_words_in_many_collections) {
   expect_freed_by_deleting();
 }
 
-TEST_F(index_memory, of_synonyms) {
+TEST_F(index_memory, memory_for_synonyms_is_bounded_and_reported) {
   for (int c = 0; c < 8; ++c) {
     std::vector<std::string> rules(2'000);
     std::ranges::generate(rules, [&] { return joined(4, ", ", [&] { return "w" + hex(7); }); });
@@ -164,7 +166,7 @@ TEST_F(index_memory, of_synonyms) {
   EXPECT_EQ(index->size().synonym_rules, 16'000U);
 }
 
-TEST_F(index_memory, of_nearly_empty_collections_with_vectors) {
+TEST_F(index_memory, memory_for_nearly_empty_collections_with_vectors_is_bounded_reported_and_freed) {
   settings = plain_settings(64);
   for (int c = 0; c < 300; ++c) {
     add_collection("t" + std::to_string(c));
@@ -177,7 +179,7 @@ TEST_F(index_memory, of_nearly_empty_collections_with_vectors) {
   expect_freed_by_deleting();
 }
 
-TEST_F(index_memory, of_vectors_without_a_text_index) {
+TEST_F(index_memory, memory_for_vectors_without_a_text_index_is_reported_and_freed) {
   settings = plain_settings(64);
   settings.text.reset();
   settings.vectors->ef_construction = 4;
@@ -188,7 +190,7 @@ TEST_F(index_memory, of_vectors_without_a_text_index) {
   expect_freed_by_deleting();
 }
 
-TEST_F(index_memory, of_a_large_value_that_is_overwritten) {
+TEST_F(index_memory, memory_stays_bounded_when_a_large_value_is_overwritten_repeatedly) {
   const auto large = [&] { return joined(2'000, " ", [&] { return hex(10); }); };
   add("k", large());
   load();

@@ -21,7 +21,7 @@ struct place_record {
   bool in_stock = false;
 };
 
-/// By the angle between two unit vectors, which shares no formula with the engine.
+/// Computes the distance from the angle between two unit vectors, to share no formula with the engine.
 double metres_between(std::pair<double, double> a, std::pair<double, double> b) {
   const auto unit = [](std::pair<double, double> p) {
     const auto lat = p.first * std::numbers::pi / 180, lng = p.second * std::numbers::pi / 180;
@@ -44,7 +44,7 @@ protected:
 
   std::size_t below(std::size_t n) { return static_cast<std::size_t>(random() % n); }
 
-  /// Often near a pole or the date line.
+  /// Returns a random point, which is often near a pole or the date line.
   std::pair<double, double> some_point() {
     const auto degrees = [&](std::size_t limit) {
       const auto from_edge = below(below(2) == 0 ? 30'000 : limit * 10'000 + 1) * (below(20) == 0 ? 0 : 1);
@@ -106,7 +106,7 @@ protected:
   std::map<std::string, place_record> records;
 };
 
-TEST_F(options_model, circles) {
+TEST_F(options_model, radius_searches_agree_with_the_model) {
   for_each_round([&](search_request asked, const std::vector<search_hit>& all, const key_ranges& readable) {
     const auto centre = some_point();
     const auto radius = std::pow(10, 4 + static_cast<double>(below(3'400)) / 1'000) + 0.123;
@@ -128,14 +128,14 @@ TEST_F(options_model, circles) {
     ASSERT_EQ(found.hits.size(), std::min<std::size_t>(asked.limit, inside.size()));
     for (std::size_t i = 0; i < found.hits.size(); ++i) {
       const auto tolerance =
-          distances[i] < 19'900'000 ? 0.002 : 0.5; // the haversine is blunt at the antipode
+          distances[i] < 19'900'000 ? 0.002 : 0.5; // the haversine is imprecise at the antipode
       EXPECT_NEAR(found.hits[i].distance.value(), distances[i], tolerance);
       EXPECT_NEAR(inside.at(found.hits[i].key), distances[i], tolerance);
     }
   });
 }
 
-TEST_F(options_model, boxes) {
+TEST_F(options_model, bounding_box_searches_agree_with_the_model) {
   for_each_round([&](search_request asked, const std::vector<search_hit>& all, const key_ranges& readable) {
     const auto a = some_point(), b = some_point();
     const geo_box box{"", std::min(a.first, b.first), a.second, std::max(a.first, b.first), b.second};
@@ -156,7 +156,7 @@ TEST_F(options_model, boxes) {
   });
 }
 
-TEST_F(options_model, boosts) {
+TEST_F(options_model, boosted_scores_agree_with_the_model) {
   for_each_round([&](search_request asked, const std::vector<search_hit>& all, const key_ranges& readable) {
     const auto by_sales = some_text({"0.5", "1.1", "3"}, 1), by_stock = some_text({"0.1", "2"}, 1);
     asked.boosts = {"sold^" + by_sales, "in_stock=true^" + by_stock};
@@ -181,7 +181,7 @@ TEST_F(options_model, boosts) {
   });
 }
 
-TEST_F(options_model, parts_of_words) {
+TEST_F(options_model, infix_searches_agree_with_the_model) {
   for_each_round([&](search_request asked, const std::vector<search_hit>&, const key_ranges& readable) {
     asked.query = some_text({"k", "q", "z"}, 3 + below(4));
     asked.sort = "none";
@@ -193,7 +193,7 @@ TEST_F(options_model, parts_of_words) {
   });
 }
 
-TEST_F(options_model, collation) {
+TEST_F(options_model, collated_sorting_agrees_with_icu) {
   UErrorCode status = U_ZERO_ERROR;
   const std::unique_ptr<icu::Collator> german{icu::Collator::createInstance("de", status)};
   for_each_round([&](search_request asked, const std::vector<search_hit>& all, const key_ranges& readable) {

@@ -121,7 +121,7 @@ TEST(boosts, multiply_the_score_in_every_mode_and_are_explained) {
   EXPECT_EQ(search_in(s.index, browsing).part, "boost");
 }
 
-TEST(boosts, do_not_decide_what_is_relevant) {
+TEST(boosts, a_boost_does_not_change_which_hits_count_as_relevant) {
   auto s = lamps({}, {"n^10"});
   s.add_collection("d", {}, {});
   s.put("d/far", "{}", {0, 1});
@@ -170,7 +170,7 @@ TEST(rules, pin_and_hide_within_the_filter_and_the_permissions) {
   EXPECT_THAT(shown.settings.rules, ElementsAre(query_rule{"Lamps", false, {"c/2"}}));
 }
 
-TEST(rules, go_by_the_words_that_a_query_looks_for_and_pins_obey_its_conditions) {
+TEST(rules, a_rule_matches_the_positive_words_of_a_query_and_its_pins_obey_the_conditions) {
   store s;
   s.add_collection("c",
                    {.prefix = {},
@@ -190,7 +190,7 @@ TEST(rules, go_by_the_words_that_a_query_looks_for_and_pins_obey_its_conditions)
   EXPECT_TRUE(found("??? -kettle").empty());
 }
 
-TEST(rules, one_without_words_never_applies) {
+TEST(rules, a_rule_without_words_never_applies_and_gets_a_warning) {
   store s;
   s.add_collection("c", {.prefix = {}, .rules = {{"!!!", false, {}, {"c/0"}}, {"-", true, {}, {"c/1"}}}},
                    {R"({"t":"kettle"})", R"({"t":"pan"})"});
@@ -236,7 +236,7 @@ TEST(infix, finds_parts_of_words_only_in_the_chosen_fields) {
   EXPECT_EQ(s.answer(narrowed).total, 0U);
 }
 
-TEST(collation, orders_collections_together) {
+TEST(collation, a_sort_over_several_collections_uses_one_collation) {
   store s;
   s.add_collection("a", {.prefix = {}, .collation = "en"}, {R"({"t":"Zebra"})", R"({"t":"Éclair"})"});
   s.add_collection("b", {}, {R"({"t":"apple"})", R"({"t":"Ärger"})"});

@@ -64,7 +64,7 @@ TEST(article_numbers, are_found_however_their_digits_are_grouped) {
   }
 }
 
-TEST(article_numbers, follow_a_later_infix_whose_parts_of_words_work_at_once) {
+TEST(article_numbers, enabling_infix_finds_parts_of_words_at_once_and_numbers_after_the_rebuild) {
   auto s = store_of({}, {"18446744073709551615", R"("portable")", R"("1.5")"});
   EXPECT_THAT(s.find("18446744073709551615"), IsEmpty());
   s.change("c", collection_settings{.prefix = "c/", .infix = {"a"}});
@@ -75,7 +75,7 @@ TEST(article_numbers, follow_a_later_infix_whose_parts_of_words_work_at_once) {
   EXPECT_THAT(s.find("15"), IsEmpty());
 }
 
-TEST(long_strings, differ_from_all_that_a_condition_names) {
+TEST(long_strings, a_string_too_long_for_a_keyword_matches_every_inequality_and_no_equality) {
   const auto s = store_of({}, {'"' + std::string(300, 'x') + '"'});
   for (const auto& value :
        keys{"\"a\"", "\"\"", "'5'", "TRUE", "2024-06-01", "null", std::string(256, 'x')}) {
@@ -112,7 +112,7 @@ TEST(relative_times, are_compared_with_dates_and_unix_times) {
   EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/8"));
 }
 
-TEST(relative_times, are_not_misread) {
+TEST(relative_times, malformed_relative_times_are_refused_and_now_stays_usable_as_a_name) {
   auto s = store_of({}, {"2024"});
   for (const auto* filter :
        {"a<now-7", "a<now-1M", "a<now-", "a<now-d", "a<now--1d", "a<now-10001y", "a<now -7d", "a<now - 7d",
@@ -127,7 +127,7 @@ TEST(relative_times, are_not_misread) {
   EXPECT_TRUE(watch.parse("a=now"));
 }
 
-TEST(html_words, are_those_that_a_reader_sees) {
+TEST(html_words, inline_markup_splits_words_only_where_a_reader_sees_separate_words) {
   for (const auto& [html, text] : {
            std::pair{"warranty<sup>2</sup>, TV<SUP><a href=x>1</a></SUP>", "warranty 2, TV 1"},
            {"a. <sup>1</sup>Note 10<sup>3</sup> Café<sup>TM</sup> price<sub>net</sub>",
@@ -144,7 +144,7 @@ TEST(html_words, are_those_that_a_reader_sees) {
   EXPECT_EQ(embeddable_text({"", s.values.at("c/0").json, media_type::json, {}}, {}, keys{"a"}), "warranty2");
 }
 
-TEST(facet_names, are_found_without_their_signs) {
+TEST(facet_names, a_facet_query_finds_names_without_their_punctuation) {
   const auto s = store_of({.prefix = {}, .language = "french"},
                           {R"(["O'Neill","Jack O’Neill","ONeill","L'Oréal","J.Crew","McDonald Farm",1.5])"});
   for (const auto* typed : {"oneill", "o'nei", "neill"})
@@ -176,7 +176,7 @@ TEST(query_words, do_not_end_at_a_byte_that_is_a_space_in_latin_1) {
     EXPECT_THAT(keys_of(s.answer(filtering(filter))), ElementsAre("c/0")) << filter;
 }
 
-TEST(infix_matches, follow_whole_words_however_common_these_are) {
+TEST(infix_matches, infix_matches_rank_below_whole_words_however_common_these_are) {
   auto s = store_of({.prefix = {}, .infix = {"a"}}, {R"("Portable speaker")", R"("lamp")", R"("sofa")"});
   for (int i = 0; i < 12; ++i) {
     s.put("c/t" + std::to_string(i), R"({"a":"Oak","b":"a solid table for six people or more"})");

@@ -21,7 +21,7 @@ struct own_models : Test, model_store {
   const search_request by_three = semantic_ask_of({1, 0, 0});
 };
 
-TEST_F(own_models, a_search_uses_the_one_that_fits) {
+TEST_F(own_models, a_search_uses_the_model_whose_dimension_fits_its_vector) {
   EXPECT_THAT(keys_of(answer(by_three)), ElementsAre("p/1"));
   EXPECT_THAT(answer(by_three).warnings, ElementsAre(HasSubstr("outside of collections")));
   EXPECT_EQ(*model_for(index, hybrid_ask_of("cat", {}), nullptr).model, model_of_nodes);
@@ -32,7 +32,7 @@ TEST_F(own_models, a_search_uses_the_one_that_fits) {
   EXPECT_EQ(search_in(index, semantic_ask_of({1, 2, 3, 4, 5})).part, "vector");
 }
 
-TEST_F(own_models, two_that_fit_are_refused_if_both_are_readable) {
+TEST_F(own_models, a_search_is_refused_if_two_readable_models_fit_its_vector) {
   set_model("q", client_vectors(3, vector_metric::l2));
   auto asked = by_three;
   asked.collection = "q";
@@ -49,7 +49,7 @@ TEST_F(own_models, two_that_fit_are_refused_if_both_are_readable) {
   EXPECT_EQ(search_in(index, asked).part, "like");
 }
 
-TEST_F(own_models, do_not_depend_on_that_of_the_cluster) {
+TEST_F(own_models, a_collection_keeps_its_vectors_if_the_cluster_has_no_model) {
   ASSERT_TRUE(index.use_model({}, vector_settings{}));
   EXPECT_TRUE(index.has_vectors());
   EXPECT_EQ(index.size().vectors, 1U);
@@ -58,7 +58,7 @@ TEST_F(own_models, do_not_depend_on_that_of_the_cluster) {
   EXPECT_EQ(index.size().vectors, 0U);
 }
 
-TEST_F(own_models, a_change_holds_up_only_the_searches_that_need_its_vectors) {
+TEST_F(own_models, a_change_of_model_delays_only_the_searches_that_need_its_vectors) {
   auto elsewhere = semantic_ask_of({1, 0});
   elsewhere.prefix = "t";
   for (const std::uint32_t dimension : {4U, 2U, 3U}) {
@@ -77,7 +77,7 @@ TEST_F(own_models, a_change_holds_up_only_the_searches_that_need_its_vectors) {
   }
 }
 
-TEST_F(own_models, a_change_that_is_undone_shows_no_dropped_vectors) {
+TEST_F(own_models, undoing_a_change_of_model_does_not_bring_back_dropped_vectors) {
   set_model("p", client_vectors(4));
   set_model("p", client_vectors(3));
   EXPECT_TRUE(changes_model_for(index, by_three, all_keys));
@@ -88,7 +88,7 @@ TEST_F(own_models, a_change_that_is_undone_shows_no_dropped_vectors) {
   EXPECT_FALSE(vector_like(index, "q/1", nullptr));
 }
 
-TEST_F(own_models, their_graphs_are_loaded_behind_those_that_are_gone_or_changed) {
+TEST_F(own_models, a_saved_graph_is_loaded_even_if_other_collections_are_gone_or_have_a_new_model) {
   const auto made = [](std::size_t dimension) {
     return passage_vectors{{{0, 0}}, std::vector<float>(dimension, 2)};
   };

@@ -123,7 +123,7 @@ TEST_F(interrupted_search, sixteen_threads_find_the_same_while_the_index_is_save
   }
 }
 
-TEST_F(interrupted_search, a_workspace_frees_what_it_knows_of_an_engine_that_is_gone) {
+TEST_F(interrupted_search, a_workspace_frees_its_caches_of_a_destroyed_engine) {
   engine_.search(requests_.front(), &readable_, &space_);
   const auto bytes = space_.trim(UINT64_MAX);
   EXPECT_EQ(space_.trim(bytes), bytes);
@@ -132,7 +132,7 @@ TEST_F(interrupted_search, a_workspace_frees_what_it_knows_of_an_engine_that_is_
   EXPECT_EQ(space_.trim(1), 0U);
 }
 
-TEST_F(interrupted_search, making_the_view_of_a_user_does_not_use_up_its_turn) {
+TEST_F(interrupted_search, filling_the_cache_of_readable_keys_is_not_charged_to_the_turn_of_the_search) {
   struct short_turns final : work_meter {
     void used_up() override {
       ++(fills_cache() ? while_filling : otherwise);
@@ -155,7 +155,7 @@ TEST_F(interrupted_search, making_the_view_of_a_user_does_not_use_up_its_turn) {
   EXPECT_LE(cold.second, warm.second + 1) << "it also counts the documents of its term once";
 }
 
-TEST_F(interrupted_search, can_be_given_up_anywhere) {
+TEST_F(interrupted_search, a_search_abandoned_at_any_point_leaves_its_workspace_usable) {
   struct given_up {};
   for (const auto& request : requests_) {
     const auto wanted = engine_.search(request, &readable_);

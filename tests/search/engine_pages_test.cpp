@@ -32,7 +32,7 @@ struct product {
       out += (size == *sizes.begin() ? R"(,"sizes":[)" : ",") + std::to_string(size);
     return out + (sizes.empty() ? "}" : "]}");
   }
-  /// Ascending in the direction of the key.
+  /// Returns a number by which ascending order is the order of the sort key.
   int rank_by(const sort_key& key) const {
     constexpr int last = 1'000'000;
     const int sign = key.descending ? -1 : 1;
@@ -48,7 +48,7 @@ class result_pages : public testing::Test {
 protected:
   int below(int end) { return static_cast<int>(dice_() % static_cast<unsigned>(end)); }
 
-  /// `complete`: all have a price, so that its column has no gaps.
+  /// Writes random products. With `complete`, all have a price, so that its column has no gaps.
   void write(int count, bool complete) {
     for (int i = 0; i < count; ++i) {
       const auto key = "k" + std::to_string(below(3'000));
@@ -121,7 +121,7 @@ protected:
   std::uint64_t revision_ = 0;
 };
 
-TEST_F(result_pages, are_those_of_a_sorted_list_while_values_are_replaced) {
+TEST_F(result_pages, pages_and_facets_agree_with_a_sorted_list_while_values_are_replaced) {
   for (int round = 0; round < 8; ++round) {
     write(2'000, round % 4 < 2);
     for (int step = below(2) * 1'000; step > 0 && engine_.merge_some(); --step) {
@@ -131,7 +131,7 @@ TEST_F(result_pages, are_those_of_a_sorted_list_while_values_are_replaced) {
   }
 }
 
-TEST_F(result_pages, have_the_best_hit_of_each_group_however_large_one_is) {
+TEST_F(result_pages, distinct_returns_the_best_hit_of_each_group_however_large_a_group_is) {
   for (int i = 0; i < 500; ++i)
     put_json(engine_, "a" + std::to_string(1'000 + i), R"({"name":"shoe","model":"runner"})", ++revision_);
   put_json(engine_, "b1", R"({"name":"a shoe for all of the year","model":7})", ++revision_);
@@ -146,7 +146,7 @@ TEST_F(result_pages, have_the_best_hit_of_each_group_however_large_one_is) {
   EXPECT_THAT(answer_of(engine_, r).warnings, ElementsAre(testing::HasSubstr("did you mean \"model\"")));
 }
 
-TEST_F(result_pages, look_further_for_groups_when_the_nearest_values_are_of_one) {
+TEST_F(result_pages, distinct_searches_further_if_the_nearest_vectors_are_all_in_one_group) {
   for (int i = 0; i < 1'100; ++i) {
     const auto key = "k" + std::to_string(i);
     put_json(engine_, key, R"({"model":)" + std::to_string(i / 1'050) + "}", ++revision_);
@@ -163,7 +163,7 @@ TEST_F(result_pages, look_further_for_groups_when_the_nearest_values_are_of_one)
   EXPECT_THAT(answer_of(engine_, r).warnings, ElementsAre(testing::HasSubstr("are not compared")));
 }
 
-TEST_F(result_pages, count_a_value_of_a_facet_once_in_a_group_of_any_kind) {
+TEST_F(result_pages, a_facet_counts_a_value_once_per_group_for_group_keys_of_any_type) {
   const std::array models{"0", "1", "1.5", "-1", "5000", "9007199254740993", "true", R"("1")"};
   for (std::size_t i = 0; i < models.size() * 50 * 2; ++i)
     put_json(engine_, "k" + std::to_string(i),
@@ -180,7 +180,7 @@ TEST_F(result_pages, count_a_value_of_a_facet_once_in_a_group_of_any_kind) {
       testing::AllOf(testing::SizeIs(50), testing::Each(testing::Field(&facet_value::count, models.size()))));
 }
 
-TEST_F(result_pages, count_thousands_of_different_values) {
+TEST_F(result_pages, a_facet_counts_thousands_of_different_values) {
   std::string numbers = R"({"n":[0.5)";
   for (int i = 1; i < 20'000; ++i)
     numbers += "," + std::to_string(i) + ".5";
@@ -197,7 +197,7 @@ TEST_F(result_pages, count_thousands_of_different_values) {
               ElementsAre(facet_range{"n", 0.5, 9007199254740992.0, "", "9007199254740993"}));
 }
 
-TEST_F(result_pages, break_ties_by_the_field_of_the_settings) {
+TEST_F(result_pages, ties_are_broken_by_the_configured_field) {
   engine_.set_tie_break(sort_key{"sold", true});
   for (int i = 0; i < 400; ++i)
     put_json(engine_, "k" + std::to_string(i),
@@ -211,7 +211,7 @@ TEST_F(result_pages, break_ties_by_the_field_of_the_settings) {
   EXPECT_THAT(keys_of(answer_of(engine_, r)), ElementsAre("k199", "k399", "k198", "k398"));
 }
 
-TEST_F(result_pages, in_hybrid_mode_can_be_the_relevant_hits_alone) {
+TEST_F(result_pages, a_hybrid_search_keeps_only_relevant_hits_on_request_or_when_sorted) {
   const auto add = [&](const std::string& key, const std::string& name, int price, float nearness) {
     put_json(engine_, key, R"({"name":")" + name + R"(","price":)" + std::to_string(price) + "}",
              ++revision_);

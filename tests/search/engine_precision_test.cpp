@@ -53,7 +53,7 @@ TEST(precision, a_word_that_only_resembles_a_stop_word_is_none) {
   EXPECT_THAT(shop_of("french", {"robe été", "mur", "sol"}).find("été indien"), ElementsAre("c/0"));
 }
 
-TEST(precision, a_beginning_that_says_little_makes_no_partial_match) {
+TEST(precision, a_short_or_stop_word_prefix_makes_no_partial_match) {
   const auto s = shop_of("english", {"pan", "wool", "rug with fringe", "lid", "mat", "bed"});
   for (const auto* query : {"pan w", "pan wi", "pan wit", "pan with", "pan with l"})
     EXPECT_THAT(while_typing(s, query), ElementsAre("c/0")) << query;
@@ -61,7 +61,7 @@ TEST(precision, a_beginning_that_says_little_makes_no_partial_match) {
   EXPECT_THAT(while_typing(s, "a p"), ElementsAre("c/0"));
 }
 
-TEST(precision, what_a_beginning_finds_is_marked) {
+TEST(precision, the_word_that_a_typed_prefix_matches_is_highlighted) {
   const auto marked = [](const char* language, const char* value, const char* typed) {
     return marked_in(shop_of(language, {value}).answer(plain_ask_of(typed, true)).hits.at(0));
   };
@@ -212,7 +212,7 @@ TEST(precision, case_and_folding_follow_the_language) {
   EXPECT_EQ(answer_of(strict, text_ask_of("mueller OR mul*")).total, 0U);
 }
 
-TEST(precision, what_a_whole_query_finds_is_found_on_the_way_there) {
+TEST(precision, every_typed_prefix_of_a_query_finds_what_the_whole_query_finds) {
   auto s = shop_of("english", {"Red Bull", "AB-1234-XY", "cd5678zz", "mother-in-law", "redbird", "run",
                                "torch", "red hat, bull terrier", "EF-12-34", "T-shirt"});
   s.change("c",
@@ -240,7 +240,7 @@ TEST(precision, what_a_whole_query_finds_is_found_on_the_way_there) {
   EXPECT_THAT(marked_in(found.hits.at(0)), ElementsAre("Red", "Bull"));
 }
 
-TEST(precision, kept_completions_follow_the_values) {
+TEST(precision, cached_completions_reflect_later_writes_and_deletions) {
   keys words;
   for (int i = 0; i < 200; ++i)
     words.push_back("w" + std::to_string(i));
@@ -315,7 +315,7 @@ TEST(precision, the_range_of_a_facet_has_all_digits) {
   EXPECT_EQ(range.min, 9007199254740992.0);
 }
 
-TEST(precision, an_estimated_floor_depends_only_on_readable_vectors) {
+TEST(precision, the_automatic_similarity_threshold_depends_only_on_readable_vectors) {
   auto e = make_engine(plain_settings(16));
   for (std::uint64_t i = 0; i < 40; ++i) {
     // Twelve readable topics that share nothing, beside hidden values that are all alike.

@@ -35,7 +35,7 @@ struct fused_ranking : Test, store {
   std::string first(const search_request& asked) const { return answer(asked).hits.at(0).key; }
 };
 
-TEST_F(fused_ranking, takes_a_missing_vector_for_no_evidence) {
+TEST_F(fused_ranking, a_value_without_a_vector_is_not_penalised_in_a_hybrid_search) {
   put_others(10);
   put("one", R"({"t":"a zombie film"})", at(0.95));
   put_without_vector("both", R"({"t":"a korean zombie film with a rather long description of its plot"})");
@@ -48,7 +48,7 @@ TEST_F(fused_ranking, takes_a_missing_vector_for_no_evidence) {
   EXPECT_EQ(first(hybrid("korean zombie movie")), "both");
 }
 
-TEST_F(fused_ranking, takes_no_completion_for_an_exact_match) {
+TEST_F(fused_ranking, a_prefix_completion_is_not_ranked_as_an_exact_match) {
   put_others(10);
   put("tea", R"({"t":"green tea"})", at(0.6));
   put("knife", R"({"t":"a knife for bread","brand":"Teakwood"})", at(0.3));
@@ -63,7 +63,7 @@ TEST_F(fused_ranking, takes_no_completion_for_an_exact_match) {
   EXPECT_EQ(first(asked), "knife");
 }
 
-TEST_F(fused_ranking, lets_a_boost_lift_every_hit) {
+TEST_F(fused_ranking, a_boost_can_lift_any_hit_to_the_top) {
   put("near", R"({"t":"steel kettle"})", at(0.6));
   put("z", R"({"t":"glass kettle","sale":true})", at(0.4));
   auto asked = hybrid("teapot");
@@ -116,7 +116,7 @@ TEST_F(fused_ranking, shows_the_passage_that_was_found) {
               ElementsAre(Field(&search_snippet::text, StartsWith("Please"))));
 }
 
-TEST_F(fused_ranking, gives_meaning_its_weight_with_any_model) {
+TEST_F(fused_ranking, semantic_matches_keep_their_weight_with_any_metric_and_vector_length) {
   // Similarities from 0.9 up, and vectors of any length.
   for (const auto metric : {vector_metric::cosine, vector_metric::inner_product, vector_metric::l2})
     for (const float length : {0.01F, 100.F}) {
@@ -151,7 +151,7 @@ TEST_F(fused_ranking, judges_relevance_after_the_filter_on_request) {
   }
 }
 
-TEST_F(fused_ranking, says_when_counts_are_cut_and_still_reaches_all_hits) {
+TEST_F(fused_ranking, a_capped_count_is_flagged_and_boosts_still_reach_hits_beyond_it) {
   ASSERT_TRUE(index.use_model(client_vectors(4'096), vector_settings{.m = 4, .ef_construction = 8}));
   const auto wide = [](double cosine) {
     auto vector = at(cosine);
@@ -177,7 +177,7 @@ TEST_F(fused_ranking, says_when_counts_are_cut_and_still_reaches_all_hits) {
 
 constexpr std::int64_t june_2024 = 1'717'200'000;
 
-TEST_F(fused_ranking, halves_the_extra_of_a_boost_with_age_and_distance) {
+TEST_F(fused_ranking, a_decaying_boost_halves_with_each_half_life_of_age_or_distance) {
   add_collection("c", {.prefix = {}, .geo = {"at"}, .boosts = {"@distance~111.195km^5"}},
                  {R"({"made on":"2024-06-01","at":{"lat":1,"lng":0},"year":2024,"a~1d":9})",
                   R"({"made on":1714608000})", R"({"made on":["2001-01-01","2024-04-02T02:00:00+02:00"]})",
@@ -311,7 +311,7 @@ TEST_F(ranking_laws, a_larger_boost_never_lowers_a_hit) {
   }
 }
 
-TEST_F(ranking_laws, a_side_counts_less_with_its_weight_down_to_nothing) {
+TEST_F(ranking_laws, text_and_vector_scores_shrink_with_their_weights_and_vanish_at_zero) {
   for (int round = 0; round < 20; ++round) {
     auto asked = question();
     asked.mode = search_mode::hybrid;

@@ -177,7 +177,7 @@ TEST_F(retrieval, keys_limit_a_search_with_and_without_a_text_index) {
   }
 }
 
-TEST_F(retrieval, ef_sets_the_effort) {
+TEST_F(retrieval, a_larger_ef_finds_nearer_vectors) {
   ASSERT_TRUE(index.use_model(client_vectors(32),
                               vector_settings{.m = 4, .ef_construction = 4, .ef = 1, .scan_below = 0}));
   std::mt19937 random{1};
@@ -243,7 +243,7 @@ TEST_F(retrieval, only_the_lists_of_a_search_may_be_long) {
   EXPECT_THAT(filtered(list + std::string(1'000'000, ' ')).detail, HasSubstr("so many collections"));
 }
 
-TEST_F(retrieval, options_that_do_not_fit_are_refused) {
+TEST_F(retrieval, incompatible_or_out_of_range_options_are_refused) {
   const auto fault = [](search_request asked, void (*edit)(search_request&)) {
     edit(asked);
     return check_search(asked).value_or(search_result{}).part;

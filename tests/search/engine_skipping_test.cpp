@@ -15,7 +15,7 @@ class skipping : public testing::TestWithParam<std::string> {
 protected:
   std::size_t below(std::size_t n) { return static_cast<std::size_t>(random() % n); }
 
-  /// Few words are frequent and many are rare. Most are the beginning of others.
+  /// Returns a random word. Few words are frequent and many are rare, and most are a prefix of others.
   std::string some_word() {
     std::string word;
     for (auto size = 2 + below(1 + below(4)); size > 0; --size)

@@ -40,7 +40,7 @@ std::string refusal_of(const model_files& files) {
   return data ? "taken" : data.error().detail;
 }
 
-TEST(bert_files_test, what_is_ignored_gets_a_warning_and_leaves_the_model_as_it_is) {
+TEST(bert_files_test, ignored_settings_get_a_warning_and_do_not_change_the_model) {
   const auto usual = tiny_bert{}.files();
   const auto warnings_with = [&](const std::string& file, const std::string& text,
                                  std::string_view prefix = "") {
@@ -126,7 +126,7 @@ TEST(bert_files_test, a_missing_file_is_named) {
   EXPECT_EQ(bert_model_data::open("/dev/null").error().detail, "/dev/null: is not a directory");
 }
 
-TEST(bert_files_test, three_files_are_enough) {
+TEST(bert_files_test, a_model_loads_from_config_tokenizer_and_weights_alone) {
   auto all = tiny_bert{}.files();
   const auto data = read_model({{"config.json", all["config.json"]},
                                 {"tokenizer.json", all["tokenizer.json"]},
@@ -170,7 +170,7 @@ TEST(bert_files_test, every_half_float_is_read_exactly) {
   }
 }
 
-TEST(bert_files_test, the_name_follows_what_changes_vectors) {
+TEST(bert_files_test, the_model_name_changes_only_with_edits_that_affect_vectors) {
   auto other_weights = tiny_bert{}.files();
   other_weights["model.safetensors"].back() ^= '\x80';
   const auto usual = name_of(tiny_bert{}.files());

@@ -49,7 +49,7 @@ protected:
   saved_text() { EXPECT_TRUE(disk.make_folder("data")); }
 
   std::size_t below(std::size_t n) { return random() % n; }
-  /// A few are in most values, and most are rare.
+  /// Returns a random word. A few words occur in most values, and the others are rare.
   std::string word() {
     static constexpr std::array common{"running", "runs", "shoe", "shoes", "red", "Häuser", "a.pdf", "the"};
     if (below(2) == 0) return common[below(common.size())];
@@ -223,7 +223,7 @@ TEST_F(saved_text, answers_stay_those_of_a_rebuild_while_an_index_that_has_shrun
   expect_answers_of_a_rebuild();
 }
 
-TEST_F(saved_text, a_file_whose_values_are_gone_leaves_no_memory_in_use) {
+TEST_F(saved_text, loading_a_file_whose_values_are_all_deleted_leaves_no_memory_in_use) {
   const auto empty_bytes = live->size().text_bytes;
   write_some(500);
   save();
@@ -252,7 +252,7 @@ TEST_F(saved_text, only_what_has_changed_is_indexed_again) {
   expect_answers_of_a_rebuild();
 }
 
-TEST_F(saved_text, a_deleted_value_counts_by_its_size) {
+TEST_F(saved_text, a_deleted_value_counts_as_unsaved_bytes_by_its_size) {
   std::string text;
   for (int n = 0; n < 1'000; ++n)
     text += "secret ";
@@ -262,7 +262,7 @@ TEST_F(saved_text, a_deleted_value_counts_by_its_size) {
   EXPECT_GE(unsaved(*live, index_kind::text), text.size());
 }
 
-TEST_F(saved_text, a_key_space_that_is_older_than_the_file_has_its_own_answers) {
+TEST_F(saved_text, a_file_newer_than_the_key_space_gives_the_answers_of_a_rebuild) {
   write_some(500);
   const auto older = values;
   write_some(500);
@@ -353,7 +353,7 @@ TEST_F(saved_text, other_versions_of_the_libraries_and_of_the_analyzer_are_named
   }
 }
 
-TEST_F(saved_text, of_an_earlier_release_only_the_values_with_other_words_are_indexed_again) {
+TEST_F(saved_text, a_file_of_an_earlier_release_needs_reindexing_only_of_values_analysed_differently) {
   set_collection({{.prefix = "shop/", .fields = {"a"}, .geo = {"at"}, .html = {"a"}}});
   live = empty();
   for (const std::string a :
@@ -377,7 +377,7 @@ TEST_F(saved_text, of_an_earlier_release_only_the_values_with_other_words_are_in
   }
 }
 
-TEST_F(saved_text, damage_is_found) {
+TEST_F(saved_text, a_bit_flip_or_truncation_makes_loading_fail) {
   write_some(30);
   save();
   const auto file = disk.content(path);
@@ -448,7 +448,7 @@ TEST_F(saved_text, a_save_that_fails_or_loses_power_leaves_a_whole_file) {
   EXPECT_EQ(restart(), values.size());
 }
 
-TEST_F(saved_text, the_file_leaves_room_for_the_log) {
+TEST_F(saved_text, a_save_removes_the_old_file_or_is_refused_to_keep_disk_space_for_the_log) {
   constexpr std::uint64_t kept_free = (256 << 20) + 7'000;
   const auto room = [&](std::uint64_t free) {
     disk.set_content(path, std::string(500, 'x'));

@@ -19,7 +19,7 @@ constexpr auto bytes = media_type::bytes;
 constexpr auto text = media_type::text;
 constexpr auto json = media_type::json;
 
-/// The name of the cause; empty: no warning.
+/// Returns the name of the cause of the warning about a value, or an empty string if there is none.
 std::string_view cause_of(std::string_view value, media_type type, std::string_view content_type = {},
                           const index_scope& scope = {}) {
   const auto warning = review_value(scope, {"k", blob{value}, type}, {false, content_type});
@@ -83,7 +83,7 @@ TEST(value_review, names_json_whose_fields_are_not_indexed) {
     EXPECT_EQ(cause_of(value, text), "") << value;
 }
 
-TEST(value_review, agrees_with_the_scope) {
+TEST(value_review, warnings_follow_the_size_limit_and_omit_keys_and_types_that_are_not_indexed) {
   index_scope scope;
   scope.value_bytes_max = 5;
   for (const std::string_view value : {"12345", "123456"})

@@ -5,7 +5,7 @@
 namespace troupe::search::vector_records_tests {
 namespace {
 
-TEST(record_array, keeps_its_records_from_the_heap_to_a_second_mapping) {
+TEST(record_array, records_survive_growth_from_the_heap_into_several_memory_mappings) {
   constexpr std::uint32_t width = 1'001, count = 6'000;
   record_array<std::uint32_t> records{width};
   for (std::uint32_t i = 0; i < count; ++i)

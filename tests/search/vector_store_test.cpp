@@ -14,7 +14,8 @@ namespace {
 
 using floats = std::vector<float>;
 
-/// What is hard for int8, by `kind`: any scale, an outlier, a common offset, zeros, only extremes.
+/// Returns a vector that is hard to quantise to int8. `kind` 0 to 4 selects random numbers, an outlier, a
+/// common offset, mostly zeros, or only extremes.
 floats awkward(dice& random, std::size_t dimension, std::size_t kind, float scale) {
   floats v(dimension);
   for (auto& x : v)
@@ -27,7 +28,7 @@ floats awkward(dice& random, std::size_t dimension, std::size_t kind, float scal
   return v;
 }
 
-TEST(vector_store, its_bounds_hold_for_every_shape_and_scale) {
+TEST(vector_store, distance_bounds_and_estimates_hold_for_every_shape_and_scale) {
   dice random{given_seed()};
   for (std::uint32_t dimension : {1u, 2u, 7u, 16u, 49u, limits::vector_dimension_max}) {
     vector_store store{dimension};
@@ -50,7 +51,7 @@ TEST(vector_store, its_bounds_hold_for_every_shape_and_scale) {
   }
 }
 
-TEST(vector_store, its_bounds_are_close_for_ordinary_vectors) {
+TEST(vector_store, lower_distance_bounds_are_tight_for_ordinary_vectors) {
   clusters source{given_seed(), 10, 384};
   vector_store store{384};
   const vector_probe probe{source.draw()};
@@ -103,7 +104,7 @@ TEST_P(vector_sharing, vectors_that_int8_cannot_tell_apart_are_found) {
   }
 }
 
-TEST_P(vector_sharing, answers_as_an_index_with_copies_does_through_changes_and_rebuilds) {
+TEST_P(vector_sharing, shared_and_copied_vectors_give_the_same_hits_through_changes_and_rebuilds) {
   constexpr std::uint32_t dimension = 19;
   const auto seed = given_seed();
   dice random{seed};
@@ -139,7 +140,7 @@ INSTANTIATE_TEST_SUITE_P(metrics, vector_sharing,
                          testing::Values(vector_metric::cosine, vector_metric::inner_product,
                                          vector_metric::l2));
 
-TEST(vector_memory, is_under_half_of_the_floats_also_after_a_restart_and_counts_deleted_ones) {
+TEST(vector_memory, the_index_needs_under_half_the_size_of_its_floats_and_counts_deleted_vectors) {
   constexpr std::uint32_t dimension = 384;
   constexpr std::uint64_t count = 500, float_bytes = count * dimension * sizeof(float);
   auto settings = plain_settings(dimension);

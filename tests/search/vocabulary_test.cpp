@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t words_max = 50'000;
 
-/// The first ones of a file, which may be compressed.
+/// Returns the first `words_max` lines of a file, which may be compressed.
 std::vector<std::string> lines_of(const std::string& path) {
   auto* file = gzopen((std::filesystem::exists(path) ? path : path + ".gz").c_str(), "r");
   std::vector<std::string> lines;

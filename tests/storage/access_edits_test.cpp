@@ -17,7 +17,7 @@ class access_edits : public ::testing::Test {
 protected:
   void SetUp() override { d.apply({{}, {}, raise_feature_level{levels::access_edits}}); }
 
-  /// From a snapshot each time, so that every state is known to load.
+  /// Applies a change, and reloads the state from a snapshot to check that every state can be loaded.
   outcome change(decltype(access_change::what) what) {
     const auto code = d.apply({{}, {}, access_change{std::move(what)}}).code;
     auto copy = copy_of(d.m).value();
@@ -37,7 +37,7 @@ protected:
   driver d;
 };
 
-TEST_F(access_edits, an_administrator_waits_for_a_change_that_is_about_it) {
+TEST_F(access_edits, only_a_switch_or_a_change_of_an_administrator_turns_access_control_on) {
   EXPECT_EQ(change(switch_access{true}), outcome::last_administrator);
   make_root();
   EXPECT_EQ(change(access_role{"other"}), outcome::applied);
@@ -83,7 +83,7 @@ TEST_F(access_edits, ranges_and_prefixes_add_up_and_leave_with_their_role) {
   EXPECT_TRUE(rights_of("ada").write.empty());
 }
 
-TEST_F(access_edits, keep_to_the_limits) {
+TEST_F(access_edits, grants_beyond_the_limits_of_roles_and_ranges_are_refused) {
   change(edit_user{user_action::create, "ada"});
   for (std::size_t n = 0; n <= limits::user_roles_max; ++n) {
     change(edit_role{role_action::create, std::to_string(n)});

@@ -22,7 +22,7 @@ struct cluster : driver {
                   collection_change{name, {{.prefix = name + "/", .model = std::move(model)}}, confirms}})
         .code;
   }
-  /// As the client or the embedder would make it now.
+  /// Returns the command with which the client or the embedder would now store a vector for the key.
   command embedding(const std::string& key, float x = 1) const {
     const auto& model = m.collections().model_of(key, m.embedding().model);
     const auto id = model.nodes_make_vectors() ? embedded_by(m.embedding().id, m.collections()) : model_id{};
@@ -35,7 +35,7 @@ struct cluster : driver {
   }
 };
 
-TEST(collection_models, a_change_keeps_the_vectors_of_clients_unless_it_is_confirmed) {
+TEST(collection_models, a_change_that_would_drop_client_vectors_needs_confirmation) {
   cluster d;
   d.change("a", client_vectors(5));
   EXPECT_EQ(d.change("a", client_vectors(3)), outcome::applied) << "it has no keys";

@@ -50,7 +50,7 @@ TEST(collections, prefixes_do_not_overlap) {
   EXPECT_EQ(d.apply(changing("shop", std::nullopt)).code, outcome::collection_unknown);
 }
 
-TEST(collections, their_number_is_limited_and_all_survive_a_snapshot) {
+TEST(collections, the_number_of_collections_is_limited_and_all_survive_a_snapshot) {
   auto d = embedding_cluster();
   for (std::size_t i = 0; i < limits::collections_max; ++i)
     ASSERT_EQ(d.apply(changing("t" + std::to_string(i), {{std::to_string(i) + "/"}})).code, outcome::applied);
@@ -126,7 +126,7 @@ TEST(collections, values_without_an_index_never_wait_for_the_embedder) {
   EXPECT_EQ(d.waiting(), (names{"secret/old", "open", "secret/new"}));
 }
 
-TEST(collections, other_embedded_fields_drop_the_vectors_and_refuse_late_ones) {
+TEST(collections, changing_the_embedded_fields_drops_the_vectors_and_refuses_outdated_ones) {
   auto d = embedding_cluster();
   d.apply(putting("a/1", "v"));
   d.apply(putting("b/1", "v"));
@@ -141,7 +141,7 @@ TEST(collections, other_embedded_fields_drop_the_vectors_and_refuse_late_ones) {
   EXPECT_TRUE(d.put_embedding(embedded_as("a/1", 1, 2, current_settings(d))));
 }
 
-TEST(collections, the_vectors_of_clients_are_kept) {
+TEST(collections, client_vectors_are_kept_when_indexing_is_disabled) {
   auto d = embedding_cluster(embedding_provider::client);
   d.apply(putting("a/1", "v"));
   d.put_embedding(embedded_as("a/1", 1, 1));
@@ -149,7 +149,7 @@ TEST(collections, the_vectors_of_clients_are_kept) {
   EXPECT_TRUE(d.embedding_of("a/1"));
 }
 
-/// A snapshot reads the embeddings as they are later.
+/// A snapshot may contain embeddings that were stored after it began.
 TEST(collections, a_node_that_restores_a_snapshot_made_during_changes_reaches_the_same_state) {
   std::mt19937_64 random{test_seed()};
   const names prefixes{"a", "a/", "a/1", "b/"};

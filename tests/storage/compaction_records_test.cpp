@@ -38,7 +38,7 @@ TEST(compaction_records, a_clients_compaction_is_recorded_and_keeps_the_changes_
   EXPECT_EQ(copy_of(d.m)->run(get_query{"k", {}}).compacted_by_client.value, 4u);
 }
 
-TEST(compaction_records, what_the_revision_of_a_clients_compaction_replaced_is_gone) {
+TEST(compaction_records, a_clients_compaction_also_removes_the_values_that_its_revision_replaced) {
   for (const auto level : {levels::sealed_compactions - 1, levels::sealed_compactions}) {
     const bool kept = level < levels::sealed_compactions;
     auto d = at_level(level);
@@ -82,7 +82,7 @@ TEST(compaction_records, a_skip_raises_the_revision_and_leaves_the_keys) {
   EXPECT_FALSE(decode_command(encode_command({{}, {}, skip_to_revision{written}}).view()));
 }
 
-TEST(compaction_records, nothing_is_known_of_deletions_before_the_level_was_raised) {
+TEST(compaction_records, compacted_writes_are_recorded_only_from_their_feature_level_on) {
   auto d = at_level(levels::compaction_records - 1);
   d.apply(putting("k", "v"));
   d.apply(deleting("k"));
@@ -97,7 +97,7 @@ TEST(compaction_records, nothing_is_known_of_deletions_before_the_level_was_rais
   EXPECT_EQ(digest_of(d.m), digest_of(restarted.m));
 }
 
-TEST(compaction_records, many_deletions_elsewhere_say_nothing_about_a_directory) {
+TEST(compaction_records, deletions_under_one_prefix_do_not_affect_the_summary_of_another) {
   deletion_summary summary;
   for (std::uint64_t n = 1; n <= 100'000; ++n)
     summary.add("/registry/events/default/" + std::to_string(n * 7919), revision_t{n});
@@ -108,7 +108,7 @@ TEST(compaction_records, many_deletions_elsewhere_say_nothing_about_a_directory)
 }
 
 /// One machine frees at once, one never, and one is often replaced by its own snapshot.
-TEST(compaction_records, the_bounds_cover_every_compacted_write_and_all_nodes_have_one_snapshot) {
+TEST(compaction_records, the_bounds_cover_every_compacted_write_and_all_nodes_have_the_same_digest) {
   std::mt19937_64 random{test_seed()};
   const auto draw_key = [&] {
     std::string key;

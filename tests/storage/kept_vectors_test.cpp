@@ -42,7 +42,7 @@ void put_embedded(driver& d, std::string_view value) {
   ASSERT_TRUE(d.put_embedding(embedded_as("k", d.m.revision().value, 1, named)));
 }
 
-TEST(kept_vectors, patches_and_increments_keep_a_vector_of_a_client_and_puts_if_they_ask) {
+TEST(kept_vectors, client_vectors_survive_patches_increments_and_puts_with_keep_vector) {
   auto d = cluster_with(embedding_provider::client);
   write(d, {json("k", R"({"stock":1})"), embedded_as("k", 0, 1)});
   for (const auto& change :
@@ -85,7 +85,7 @@ TEST(kept_vectors, below_their_level_every_write_drops_the_vector) {
   EXPECT_EQ(made.waiting(), std::vector<std::string>{"k"});
 }
 
-TEST(kept_vectors, a_vector_of_the_model_stays_while_the_strings_stay) {
+TEST(kept_vectors, a_model_vector_is_kept_if_a_write_leaves_the_strings_unchanged) {
   auto d = cluster_with(embedding_provider::http);
   const std::pair<operation, bool> cases[]{
       {json("k", R"({"name":"Käse","stock":1})"), true},
@@ -170,7 +170,7 @@ TEST(kept_vectors, a_snapshot_has_the_vectors_of_values_that_are_replaced_while_
   EXPECT_EQ(vector_of(restored_later, "put"), blob{});
 }
 
-TEST(kept_vectors, a_vector_that_waits_for_one_snapshot_is_not_in_a_later_one) {
+TEST(kept_vectors, a_dropped_vector_retained_for_one_snapshot_is_not_in_a_later_one) {
   auto d = cluster_with(embedding_provider::client);
   write(d, {json("k", "{}"), embedded_as("k", 0, 1)});
   const auto earlier = open_read_view(d.m, 0);
@@ -180,7 +180,7 @@ TEST(kept_vectors, a_vector_that_waits_for_one_snapshot_is_not_in_a_later_one) {
   EXPECT_EQ(vector_of(restored), blob{});
 }
 
-TEST(kept_vectors, a_read_of_the_past_tells_a_vector_that_is_gone_from_none) {
+TEST(kept_vectors, a_read_at_an_old_revision_distinguishes_a_replaced_vector_from_none) {
   auto d = cluster_with(embedding_provider::client);
   write(d, {json("k", "{}"), embedded_as("k", 0, 1), json("none", "{}"), json("put", "{}"),
             embedded_as("put", 0, 2)});

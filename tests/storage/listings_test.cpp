@@ -12,7 +12,7 @@
 namespace troupe::storage::listings_tests {
 namespace {
 
-/// Directories with their counts, and keys with 0.
+/// Maps each directory to its number of keys, and each key to 0.
 using entries = std::map<std::string, std::uint64_t>;
 
 directory_query under(const std::string& prefix, std::string delimiter = "/") {

@@ -97,7 +97,7 @@ TEST_F(merge_patch, refuses_what_is_no_json) {
   }
 }
 
-TEST_F(merge_patch, has_limits) {
+TEST_F(merge_patch, patches_beyond_the_limits_of_depth_members_and_size_are_refused) {
   const auto nested = [](std::size_t depth) {
     std::string text;
     for (std::size_t i = 0; i < depth; ++i)

@@ -59,7 +59,7 @@ std::unique_ptr<key_space> reloaded(const key_space& keys) {
   return copy;
 }
 
-TEST(range_count, bounds_are_those_of_a_scan) {
+TEST(range_count, counts_are_exact_at_and_near_partition_boundaries) {
   key_space keys;
   EXPECT_EQ(keys.count("", ""), 0U);
   put(keys, 0, 3 * partition);
@@ -75,7 +75,7 @@ TEST(range_count, bounds_are_those_of_a_scan) {
   EXPECT_EQ(count_at(keys, "", "", revision_t{0}), 0U);
 }
 
-TEST(range_count, now_includes_the_revision_that_is_being_written) {
+TEST(range_count, the_current_count_includes_uncommitted_writes) {
   key_space keys;
   put(keys, 0, 10);
   keys.put(key(10), blob{"v"}, media_type::text);
@@ -85,7 +85,7 @@ TEST(range_count, now_includes_the_revision_that_is_being_written) {
   EXPECT_EQ(count_at(keys, "", "", keys.revision()), 10U);
 }
 
-TEST(range_count, work_follows_the_changes_since_or_the_range_if_that_is_smaller) {
+TEST(range_count, a_past_count_costs_the_smaller_of_the_later_changes_and_the_range) {
   key_space keys;
   put(keys, 0, 10'000);
   const auto at = keys.revision();
@@ -101,7 +101,7 @@ TEST(range_count, work_follows_the_changes_since_or_the_range_if_that_is_smaller
   EXPECT_EQ(small.total(), 30U);
 }
 
-TEST(range_count, a_step_ends_among_the_versions_of_one_key) {
+TEST(range_count, a_count_can_pause_between_the_versions_of_one_key) {
   key_space keys;
   put(keys, 0, 1);
   const auto at = keys.revision();
@@ -113,7 +113,7 @@ TEST(range_count, a_step_ends_among_the_versions_of_one_key) {
   EXPECT_EQ(count.total(), 1U);
 }
 
-TEST(range_count, goes_on_when_writes_push_its_changes_out_of_the_log) {
+TEST(range_count, a_count_stays_correct_if_new_writes_evict_its_changes_from_the_log) {
   key_space keys;
   put(keys, 0, 500);
   const auto at = keys.revision();
@@ -126,7 +126,7 @@ TEST(range_count, goes_on_when_writes_push_its_changes_out_of_the_log) {
   EXPECT_EQ(count.total(), 500U);
 }
 
-TEST(range_count, a_queue_leaves_no_partitions_behind) {
+TEST(range_count, keys_used_as_a_queue_do_not_accumulate_partitions) {
   key_space keys;
   put(keys, 0, 2 * partition);
   for (std::size_t head = 0; head < 20 * partition; head += 300) {
@@ -192,7 +192,7 @@ TEST(range_count, agrees_with_a_scan_through_writes_compaction_and_snapshots) {
   }
 }
 
-TEST(deleted_keys, are_skipped_by_partitions_where_no_read_can_see_them) {
+TEST(deleted_keys, scans_skip_partitions_of_deleted_keys_and_still_find_every_visible_key) {
   key_space keys;
   put(keys, 0, 12 * partition);
   erase(keys, 10, 5 * partition);

@@ -352,7 +352,7 @@ TEST_F(rich_transaction, is_rolled_back_if_it_would_visit_too_much) {
   EXPECT_FALSE(d.get("new"));
 }
 
-TEST_F(rich_transaction, a_range_at_an_older_revision_pays_for_the_keys_that_were_created_since) {
+TEST_F(rich_transaction, the_scan_limit_of_a_past_range_counts_keys_created_since) {
   d.apply(putting("z", "v"));
   range_operation old{"", "", 1};
   old.at = d.m.revision();
@@ -371,7 +371,7 @@ TEST_F(rich_transaction, a_range_at_an_older_revision_pays_for_the_keys_that_wer
   EXPECT_EQ(run(std::vector<operation>(128, old)).code, outcome::applied) << "a page pays for what it passes";
 }
 
-TEST_F(rich_transaction, a_count_at_an_older_revision_pays_for_the_keys_of_now_or_of_then) {
+TEST_F(rich_transaction, the_scan_limit_of_a_past_count_includes_keys_created_or_deleted_since) {
   d.apply(putting("a", "v"));
   range_operation count{"", "", 0, false, false, true};
   count.at = d.m.revision();
@@ -388,7 +388,7 @@ TEST_F(rich_transaction, a_count_at_an_older_revision_pays_for_the_keys_of_now_o
   EXPECT_EQ(run(std::vector<operation>(100, count)).code, outcome::scan_too_large);
 }
 
-TEST_F(rich_transaction, a_compaction_of_a_client_names_a_revision_that_can_be_compacted) {
+TEST_F(rich_transaction, a_client_cannot_compact_a_future_or_already_compacted_revision) {
   const auto compact = [&](std::uint64_t at) {
     return d.apply({{}, {}, compact_history{revision_t{at}, true}}).code;
   };
@@ -401,7 +401,7 @@ TEST_F(rich_transaction, a_compaction_of_a_client_names_a_revision_that_can_be_c
   EXPECT_EQ(d.m.compacted(), revision_t{2});
 }
 
-TEST(lease_in_results, is_left_out_below_its_level_and_remembered_from_it_on) {
+TEST(lease_in_results, results_include_the_lease_of_a_key_only_from_its_feature_level_on) {
   driver d;
   d.apply({{}, {}, raise_feature_level{levels::rich_transactions - 1}});
   d.apply({{}, {}, grant_lease{lease_id{7}, 1'000}});

@@ -45,7 +45,7 @@ TEST_F(verified_snapshot, is_read_in_parts_of_whole_frames) {
   EXPECT_LT(frames, 1'000U);
 }
 
-TEST_F(verified_snapshot, has_no_damage_that_goes_unnoticed) {
+TEST_F(verified_snapshot, bit_flips_truncation_and_trailing_bytes_are_detected) {
   for (std::size_t at = 0; at < intact.size(); at += std::min(at, intact.size() - at) / 16 + 1) {
     auto flipped = intact;
     flipped[at] ^= 4;

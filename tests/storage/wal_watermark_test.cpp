@@ -28,9 +28,9 @@ protected:
     log = std::move(*opened);
     return {};
   }
-  /// As release 0.3.0 does, which does not know the file.
+  /// Opens the log as release 0.3.0 does, which does not know the watermark file.
   result<void> open_without_watermark() { return open(small_options()); }
-  /// Each entry is a sync of its own, and is committed.
+  /// Appends `count` entries, and syncs and commits each one.
   result<void> write(std::uint64_t count, std::uint64_t term = 1, std::size_t bytes = 100) {
     if (auto saved = log->save({term_t{term}, {}}); !saved) return saved;
     for (; count > 0; --count) {
@@ -56,7 +56,7 @@ protected:
     std::erase_if(all, [](auto& path) { return !path.ends_with(".wal"); });
     return all;
   }
-  /// From inside this entry of the newest segment on.
+  /// Overwrites the newest segment with zeros, from the payload of this entry to the end.
   void zero_from(std::uint64_t index, std::size_t bytes = 100) {
     auto content = disk->content(segments().back());
     const auto at = content.find(make_entry(index_t{index}, term_t{1}, bytes).payload.view());
@@ -72,7 +72,7 @@ protected:
     EXPECT_NE(opened.error().detail.find(part), std::string::npos) << opened.error().detail;
     EXPECT_EQ(disk->content(segments().back()), before);
   }
-  /// The damage that some rounds of verification find.
+  /// Runs `steps` steps of verification, and returns the damage that they find.
   std::vector<damaged_segment> verify(int steps = 40) {
     log_reader reader{*disk, log->map(), small_options().record_bytes_max};
     std::vector<damaged_segment> out;
@@ -101,7 +101,7 @@ TEST_F(watermark_test, a_stop_records_what_is_committed) {
   }
 }
 
-TEST_F(watermark_test, while_the_log_is_written_it_costs_no_sync) {
+TEST_F(watermark_test, writing_the_watermark_needs_no_sync_and_survives_a_process_crash) {
   ASSERT_TRUE(open());
   ASSERT_TRUE(write(5));
   const auto before = disk->operations();
@@ -134,7 +134,7 @@ TEST_F(watermark_test, a_lost_vote_is_damage) {
   expect_damage("records of term 1");
 }
 
-TEST_F(watermark_test, a_newest_segment_that_is_short_unreadable_or_gone_is_damage_and_can_be_salvaged) {
+TEST_F(watermark_test, a_truncated_or_missing_newest_segment_is_damage_and_can_be_salvaged) {
   for (const std::size_t left : {0u, 10u, 2'000u}) {
     disk = std::make_unique<fault_file_system>(1);
     write_and_stop(20, 1'000);
@@ -169,7 +169,7 @@ TEST_F(watermark_test, a_lost_snapshot_pointer_is_replaced_by_the_snapshot) {
   }
 }
 
-TEST_F(watermark_test, an_unfinished_write_after_it_is_still_cut_off) {
+TEST_F(watermark_test, a_torn_write_after_the_watermark_is_cut_off) {
   write_and_stop(10);
   ASSERT_TRUE(open());
   ASSERT_TRUE(write(1));
@@ -179,7 +179,7 @@ TEST_F(watermark_test, an_unfinished_write_after_it_is_still_cut_off) {
   EXPECT_EQ(found.commit, index_t{10});
 }
 
-TEST_F(watermark_test, it_stays_true_while_an_earlier_version_truncates_compacts_and_resets_the_log) {
+TEST_F(watermark_test, the_watermark_stays_valid_if_an_earlier_version_truncates_compacts_or_resets) {
   ASSERT_TRUE(open());
   ASSERT_TRUE(write(10));
   const std::vector uncommitted{make_entry(index_t{11}, term_t{1}), make_entry(index_t{12}, term_t{1})};
@@ -204,7 +204,7 @@ TEST_F(watermark_test, it_stays_true_while_an_earlier_version_truncates_compacts
   expect_commit(900);
 }
 
-TEST_F(watermark_test, it_is_void_when_an_earlier_version_cut_the_end_off_and_went_on) {
+TEST_F(watermark_test, the_watermark_is_ignored_if_an_earlier_version_wrote_other_entries_below_it) {
   // Fewer bytes than were lost: other entries of a later term, or the same ones from the leader.
   for (const std::uint64_t term : {2u, 1u}) {
     disk = std::make_unique<fault_file_system>(1);
@@ -222,7 +222,7 @@ TEST_F(watermark_test, it_is_void_when_an_earlier_version_cut_the_end_off_and_we
   }
 }
 
-TEST_F(watermark_test, that_of_another_directory_is_ignored) {
+TEST_F(watermark_test, a_watermark_of_another_data_directory_is_ignored) {
   write_and_stop(10);
   zero_from(5);
   auto other = marked();
@@ -231,7 +231,7 @@ TEST_F(watermark_test, that_of_another_directory_is_ignored) {
   EXPECT_EQ(found.commit, index_t{});
 }
 
-TEST_F(watermark_test, one_intact_copy_is_enough_and_none_is_reported) {
+TEST_F(watermark_test, one_intact_copy_is_enough_and_the_loss_of_both_is_reported) {
   write_and_stop(10);
   for (const std::uint64_t offset : {30u, 4096u + 30u}) {
     disk->flip_bit(mark_path, offset, 0);
@@ -264,7 +264,7 @@ TEST_F(watermark_test, a_full_disk_prevents_neither_a_stop_nor_a_start) {
   EXPECT_EQ(found.commit, index_t{11});
 }
 
-TEST_F(watermark_test, no_power_cut_causes_an_alarm_or_commits_too_much) {
+TEST_F(watermark_test, a_power_cut_causes_neither_a_false_damage_report_nor_too_high_a_commit_index) {
   for (std::uint64_t operations = 0;; ++operations) {
     disk = std::make_unique<fault_file_system>(operations);
     disk->power_off_after(operations);

@@ -47,7 +47,7 @@ protected:
   std::size_t steps = 0;
 };
 
-TEST_F(counted_work, the_oldest_key_is_found_in_steps_as_it_was_when_the_read_began) {
+TEST_F(counted_work, a_read_in_steps_returns_the_state_at_its_start_despite_deletions_and_compaction) {
   range_query oldest;
   oldest.limit = 1;
   oldest.sort = sort_target::create_revision;
@@ -81,7 +81,7 @@ TEST_F(counted_work, the_head_of_a_queue_is_read_without_passing_each_deleted_ke
   EXPECT_LT(steps, many / 500 / 4);
 }
 
-TEST_F(counted_work, an_entry_that_exceeds_the_step_is_not_begun) {
+TEST_F(counted_work, an_entry_that_exceeds_the_work_budget_is_not_applied) {
   const auto clearing =
       d.next(entry_kind::command, encode_command(command_of({{}, {delete_range_operation{"q/", "q0"}}, {}})));
   work_budget step{100 * work::of_write};
@@ -91,7 +91,7 @@ TEST_F(counted_work, an_entry_that_exceeds_the_step_is_not_begun) {
   EXPECT_LT(step.left(), 100 * work::of_write);
 }
 
-TEST_F(counted_work, a_short_command_is_costly_if_the_state_makes_it_so) {
+TEST_F(counted_work, the_work_estimate_of_a_command_depends_on_the_data_that_it_touches) {
   const auto put = estimate(putting("a", "1"));
   d.apply(command_of({{}, {put_of("big", '"' + std::string(1 << 20, 'x') + '"', media_type::json)}, {}}));
   const auto patching = [](const char* key) {

@@ -11,7 +11,7 @@
 namespace troupe::storage::testing::write_transaction_tests {
 namespace {
 
-/// With what is not in a snapshot.
+/// Returns the observable state, including the derived parts that a snapshot does not contain.
 auto everything_of(const state_machine& m) {
   std::vector<std::pair<std::size_t, std::size_t>> leased;
   for (const auto& [id, lease] : m.leases())
@@ -105,7 +105,7 @@ protected:
   const operation large_range = delete_range_operation{"long/", "long0"};
 };
 
-TEST_F(refusals, of_ranges_come_before_those_of_leases_and_these_before_those_of_counters) {
+TEST_F(refusals, range_errors_take_precedence_over_lease_errors_and_these_over_counter_errors) {
   fill();
   EXPECT_EQ(of({no_number, overflow}), outcome::not_a_number);
   EXPECT_EQ(of({overflow, no_number}), outcome::counter_overflow);
@@ -117,7 +117,7 @@ TEST_F(refusals, of_ranges_come_before_those_of_leases_and_these_before_those_of
   EXPECT_EQ(of({no_number, leased("k", 8), large_range}), outcome::range_too_large);
 }
 
-TEST_F(refusals, count_the_keys_as_they_were_before_the_transaction) {
+TEST_F(refusals, limits_count_the_keys_as_they_were_before_the_transaction) {
   fill();
   EXPECT_EQ(of({delete_operation{long_key(0)}, leased("k", 7)}), outcome::lease_full);
   EXPECT_EQ(of({put_of(long_key(0), ""), leased("k", 7)}), outcome::lease_full);

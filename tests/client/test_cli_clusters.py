@@ -69,7 +69,7 @@ def test_keys_are_not_attached_to_the_lease_of_another_cluster(first, second, tm
     assert code == OK and "1 key had a lease of another cluster" in notes
 
 
-def test_a_backup_with_users_warns_only_in_an_open_cluster(tmp_path, first, second):
+def test_restoring_a_backup_with_users_warns_only_without_access_control(tmp_path, first, second):
     source = Cli(peers(start_with_access_control(first)))
     source.ok("put", "secret", "v")
     backup = str(tmp_path / "backup")

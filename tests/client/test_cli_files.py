@@ -29,7 +29,7 @@ def saved(text, encoding):
 
 
 @pytest.mark.parametrize("command, text", WRITES.values(), ids=WRITES)
-def test_every_encoding_writes_the_same(cli, tmp_path, command, text):
+def test_input_files_write_the_same_values_in_every_encoding(cli, tmp_path, command, text):
     for encoding in ENCODINGS:
         (tmp_path / "file").write_bytes(saved(text, encoding))
         cli.ok(command, tmp_path / "file")
@@ -65,7 +65,7 @@ def test_a_mistake_is_named_with_its_place_in_the_file(cli, command, text, place
     cli.refused("get", "w", code=NO)
 
 
-def test_an_array_takes_all_that_lines_take(cli):
+def test_bulk_takes_the_same_items_as_a_json_array_and_as_lines(cli):
     tricky = 'é \\", ]}, {[ \\'
     cli.ok("bulk", stdin=json.dumps([{"key": "s/1", "value": [tricky, {}]}, {"key": "s/2", "value": tricky}]).encode())
     dump = [json.loads(line) for line in cli.ok("scan", "--json", "s/").splitlines()]
@@ -76,7 +76,7 @@ def test_an_array_takes_all_that_lines_take(cli):
     assert cli("bulk", stdin=b" [ ]\n") == cli("bulk", stdin=b"")
 
 
-def test_binary_files_are_refused_by_name(cli):
+def test_the_refusal_of_a_binary_file_names_its_format(cli):
     workbook = io.BytesIO()
     with zipfile.ZipFile(workbook, "w") as archive:
         archive.writestr("xl/workbook.xml", "<workbook/>")
@@ -91,7 +91,7 @@ def test_put_stores_a_file_unchanged(cli, tmp_path):
         assert cli.ok("get", "note") == saved("café\n", encoding)
 
 
-def test_a_terminal_shows_a_bar_until_the_result(cli, tmp_path):
+def test_backup_and_restore_show_a_progress_bar_on_a_capable_terminal(cli, tmp_path):
     cli.ok("put", "k", "v")
     cli.environment["TERM"] = "xterm"
     for arguments, what in ((["backup"], b"copying"), (["restore", "--replace"], b"writing")):
@@ -122,7 +122,7 @@ def login(cluster, user, password):
 
 
 @pytest.mark.parametrize("encoding", ENCODINGS)
-def test_the_password_is_what_the_editor_showed(closed, encoding):
+def test_a_password_file_gives_the_same_password_in_every_encoding(closed, encoding):
     assert set_password(closed, encoding, saved("example-only-é\n", encoding)) == (OK, b"done\n", "")
     assert login(closed, encoding, "example-only-é").status == 201
 
@@ -133,7 +133,7 @@ def test_a_password_keeps_its_spaces(closed):
     assert login(closed, "spaces", " example only ").status == 201
 
 
-def test_a_password_that_no_login_can_send_is_refused(closed):
+def test_a_password_that_is_not_utf8_is_refused(closed):
     code, _, said = set_password(closed, "latin", "example-only-é\n".encode("latin1"))
     assert code == INVALID and "not UTF-8" in said and "example" not in said
     assert b"latin" not in Cli(peers(closed)).ok("user", "list")
@@ -148,7 +148,7 @@ def test_a_token_is_read_from_any_file_and_from_the_variable(closed):
     assert cli.ok("whoami").startswith(b"root\t")
 
 
-def test_a_node_says_how_to_save_its_files(tmp_path):
+def test_check_config_names_a_certificate_or_config_file_in_a_wrong_encoding(tmp_path):
     folder = certificates(tmp_path / "certificates", "n1")
     with Cluster(tmp_path / "cluster", size=1, settings={"tls": tls(folder)}) as cluster:
         config = cluster.nodes[0].config_path

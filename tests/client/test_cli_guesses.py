@@ -62,7 +62,7 @@ def test_a_suggestion_says_what_it_does_and_never_misleads():
 
 
 @pytest.mark.parametrize("command", ["scan", "count"])
-def test_a_pattern_that_finds_nothing_gets_a_note(cli, command):
+def test_a_star_that_finds_nothing_gets_a_note_that_it_is_no_wildcard(cli, command):
     cli.ok("put", "star*", "v")
     cli.ok(command, "star*")
     assert "* is no wildcard" in cli(command, "st*")[2]

@@ -93,7 +93,7 @@ def test_the_examples_run_against_a_node(shell, tmp_path):
                     assert done.returncode == 0, (line, done.stdout, done.stderr)
 
 
-def test_the_other_examples_are_parsed(shell):
+def test_the_examples_that_are_not_run_have_valid_arguments(shell):
     def is_parsed(line):
         """The token is read after the arguments, and before any connection is made."""
         return "TROUPE_TOKEN is set, but empty" in shell(line, TROUPE_TOKEN="").stderr
@@ -106,7 +106,7 @@ def test_the_other_examples_are_parsed(shell):
 
 @pytest.mark.parametrize("command, missing", [("troupe-recover", "data/n1"),
                                               ("troupe restore --new-dir", "monday.snap|/mnt/backups")])
-def test_the_offline_examples_come_as_far_as_their_input(shell, command, missing):
+def test_the_offline_examples_fail_only_for_their_missing_input(shell, command, missing):
     lines = examples(help_of(*command.split()))
     assert lines
     for line in lines:

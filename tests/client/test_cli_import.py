@@ -42,7 +42,7 @@ def stored(cli):
     ("films.json", json.dumps(list(FILMS.values()), indent=2).encode()),
     ("films.jsonl", "\n".join(map(json.dumps, FILMS.values())).encode()),
 ], ids=["csv", "spreadsheet", "json", "jsonl"])
-def test_records_from_a_file_or_a_pipe(cli, save, name, content):
+def test_records_are_imported_from_a_file_or_a_pipe(cli, save, name, content):
     for arguments, stdin in (([save(name, content)], b""), ([], content)):
         out = cli.ok("import", *arguments, "--prefix", "films/", stdin=stdin).decode()
         assert '"id", after "films/"' in out and out.endswith("\n2 items written\n")
@@ -53,12 +53,12 @@ def test_records_from_a_file_or_a_pipe(cli, save, name, content):
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_dump_lines_with_a_byte_order_mark(cli, save, encoding):
+def test_a_dump_with_a_byte_order_mark_is_imported(cli, save, encoding):
     assert cli.ok("import", save("lines.jsonl", LINE.encode(encoding))) == b"1 items written\n"
     assert stored(cli) == {"a": "café"}
 
 
-def test_latin_1_needs_its_name(cli, save):
+def test_latin_1_is_imported_only_with_the_encoding_option(cli, save):
     file = save("lines.jsonl", LINE.encode("latin1"))
     error = cli.refused("import", file, code=INVALID)
     assert "line 1, column 24: not UTF-8" in error and "Latin-1" in error and "--encoding" in error
@@ -66,7 +66,7 @@ def test_latin_1_needs_its_name(cli, save):
     assert stored(cli) == {"a": "café"}
 
 
-def test_a_workbook_is_refused_by_name(cli, tmp_path):
+def test_an_excel_workbook_is_refused_with_advice_to_save_it_as_csv(cli, tmp_path):
     with zipfile.ZipFile(tmp_path / "films.xlsx", "w") as workbook:
         for part in ("[Content_Types].xml", "xl/workbook.xml"):
             workbook.writestr(part, "<x/>")
@@ -74,7 +74,7 @@ def test_a_workbook_is_refused_by_name(cli, tmp_path):
     assert "Excel workbook" in error and "save it as CSV" in error
 
 
-def test_lines_with_key_and_value(cli):
+def test_lines_with_key_and_value_are_read_as_a_dump_by_default(cli):
     line = b'{"key":"k","value":{"n":1}}\n'
     cli.ok("import", stdin=line)
     cli.ok("import", "--prefix", "dump/", stdin=line)
@@ -87,7 +87,7 @@ def test_lines_with_key_and_value(cli):
     assert cli.ok("import", stdin=b"") == b"0 items written\n"
 
 
-def test_a_directory(cli, save, tmp_path):
+def test_a_directory_is_imported_by_relative_path_without_hidden_files(cli, save, tmp_path):
     save("notes/a/zoo.md", "the zebra café".encode("utf-16"))
     save("notes/b.json", b'{"n": 1}\n')
     save("notes/.git/HEAD", b"hidden")
@@ -119,7 +119,7 @@ def test_a_dry_run_needs_no_cluster():
 
 @pytest.mark.parametrize("header, row", [("", '{{"key":"{}","value":"x"}}\n'), ("id,v\n", "{},x\n")],
                          ids=["dump", "csv"])
-def test_a_late_mistake_writes_nothing(cli, save, header, row):
+def test_an_invalid_last_row_prevents_all_writes(cli, save, header, row):
     rows = header + "".join(row.format(number) for number in range(10_001))
     content = (rows + row.format("k" * 4097)).encode()
     last = f"line {len(content.splitlines())}"
@@ -131,7 +131,7 @@ def test_a_late_mistake_writes_nothing(cli, save, header, row):
     assert stored(cli) == {}
 
 
-def test_the_limits_are_those_of_the_cluster(tmp_path):
+def test_import_checks_sizes_against_the_limits_of_the_cluster(tmp_path):
     with Cluster(tmp_path, size=1, settings={"limits": {"key_bytes": "8KiB", "value_bytes": "6KiB"}}) as cluster:
         cli = Cli(peers(cluster.start()))
         table = b"id,v\n" + b"k" * 5000 + b",x\n"

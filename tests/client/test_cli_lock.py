@@ -39,7 +39,7 @@ def runs(pid):
         return False
 
 
-def test_the_command_has_its_arguments_input_and_exit_code(cli):
+def test_lock_passes_on_the_arguments_input_and_exit_code_of_its_command(cli):
     script = 'cat; echo "$1" "$2" $((TROUPE_LOCK_TOKEN > 0)); exit 7'
     done = cli("lock", "job", "--", "sh", "-c", script, "-", "--wait", "[a,b]", stdin=b"in ")
     assert done == (7, b"in --wait [a,b] 1\n", "")
@@ -49,7 +49,7 @@ def test_the_command_has_its_arguments_input_and_exit_code(cli):
     cli.ok("put", "lock", "--", "-1")
 
 
-def test_it_excludes_others_until_a_signal_has_ended_the_command(cli, node, hold):
+def test_the_lock_is_held_until_a_signal_has_ended_the_command(cli, node, hold):
     holder, _ = hold("shared", "echo $$; sleep 600")
     cli.refused("lock", "shared", "--wait", "100ms", "--", "true", code=NO)
     with DatabaseClient(nodes=node.addresses) as db, pytest.raises(NotAcquired), db.lock("shared", timeout=0.1):
@@ -73,13 +73,13 @@ def test_signals_reach_the_command_and_end_a_wait(cli, hold):
     holder.wait(30)
 
 
-def test_a_lost_lock_ends_all_that_the_command_has_started(cli, hold):
+def test_a_lost_lock_kills_the_command_and_its_children(cli, hold):
     holder, grandchild = hold("revoked", STUBBORN, "--ttl", "3s")
     cli.ok("lease", "revoke", str(json.loads(cli.ok("scan", "--json", "lock/revoked"))["lease"]))
     assert holder.wait(30) == UNKNOWN and not runs(grandchild)
 
 
-def test_the_command_is_ended_while_the_cluster_is_silent(node, hold):
+def test_the_command_is_killed_when_the_cluster_stops_answering(node, hold):
     holder, grandchild = hold("cut-off", STUBBORN, "--ttl", "3s")
     process = node.nodes[0].process
     process.halt()

@@ -25,7 +25,7 @@ def get(node, query, status=200):
     return answer.json()
 
 
-def test_the_count_alone(node, db, cli):
+def test_http_the_command_line_and_python_count_the_keys_of_a_range(node, db, cli):
     assert get(node, "prefix=n/&count=true") == {"count": KEYS, "revision": db.revision()}
     assert json.loads(cli.ok("count", "n/", "--json")) == get(node, "prefix=n/&count=true")
     assert cli.ok("count", "n/1", "--stale") == b"1000\n"
@@ -37,7 +37,7 @@ def test_the_count_alone(node, db, cli):
 
 
 @pytest.mark.parametrize("order", ["false", "true"])
-def test_each_page_counts_what_is_left_at_the_revision_of_the_first(node, db, order):
+def test_each_page_counts_the_remaining_keys_at_the_revision_of_the_first_page(node, db, order):
     page = get(node, f"prefix=n/&count=true&limit=1000&reverse={order}")
     db.set("n/1500x", 1)
     counts = [page["count"]]
@@ -48,7 +48,7 @@ def test_each_page_counts_what_is_left_at_the_revision_of_the_first(node, db, or
     assert counts == [3000, 2000, 1000]
 
 
-def test_deleted_and_expired_keys_count_at_their_revisions(db, cli):
+def test_a_count_at_a_past_revision_includes_keys_deleted_or_expired_since(db, cli):
     db.bulk_set({"e/deleted": 1, "e/kept": 1})
     first = db.revision()
     db.set("e/expired", 1, ttl=0.1)

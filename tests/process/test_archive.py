@@ -110,7 +110,7 @@ def test_a_directory_with_data_and_no_model_stays_without_one(machine):
         assert "all-MiniLM-L6-v2" in wait_until(machine.model, 30, "the model that was asked for")
 
 
-def test_a_backup_is_restored_by_the_third_program(machine):
+def test_the_programs_of_the_archive_restore_a_backup_into_a_new_directory(machine):
     with machine.node():
         machine.troupe("put", "a", "kept")
         machine.troupe("backup", "a.backup")
@@ -145,7 +145,7 @@ def name_server():
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_names_resolve_and_the_systems_authorities_are_found(machine, name_server, tmp_path, layout):
+def test_host_names_resolve_and_system_cas_are_found(machine, name_server, tmp_path, layout):
     switch, authorities = LAYOUTS[layout]
     if switch:
         machine.write("etc/nsswitch.conf", switch)
@@ -166,7 +166,7 @@ def test_names_resolve_and_the_systems_authorities_are_found(machine, name_serve
             assert "abc" in machine.troupe("search", "--mode", "semantic", "--wait-vectors", "b", host="node.test")
 
 
-def test_through_a_link_it_has_its_own_name_and_only_its_own_libraries(archive, tmp_path):
+def test_trouped_started_by_a_symlink_keeps_its_name_and_bundled_libraries(archive, tmp_path):
     machine = EmptyRoot(tmp_path / "root", archive)
     (tmp_path / "trouped").symlink_to(machine.home / "bin/trouped")
     with machine.serving(["env", "LD_LIBRARY_PATH=/usr/lib/x86_64-linux-gnu", tmp_path / "trouped", "--data-dir",
@@ -178,7 +178,7 @@ def test_through_a_link_it_has_its_own_name_and_only_its_own_libraries(archive, 
         assert node.terminate(30) == 0
 
 
-def test_a_program_that_is_copied_out_says_what_is_wrong(archive, tmp_path):
+def test_a_program_that_is_copied_out_says_that_it_needs_the_archive(archive, tmp_path):
     done = subprocess.run([shutil.copy(archive / "bin/troupe", tmp_path)], capture_output=True, text=True, check=False)
     assert done.returncode == 126 and "works only inside the unpacked archive" in done.stderr
 

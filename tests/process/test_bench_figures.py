@@ -51,7 +51,7 @@ def test_a_run_replaces_its_own_rows_only(copy):
     (figures.Row("a", 277, "b", 268, exact=True), "277 | b: 268 | 1.0"),
     (figures.Row("a", 0), "0 |  | "),
 ])
-def test_no_more_is_shown_than_the_rounds_support(row, cells):
+def test_figures_are_rounded_and_unclear_differences_get_no_ratio(row, cells):
     assert figures.table([row]).splitlines()[-1] == f"| a | {cells} |"
 
 
@@ -66,6 +66,6 @@ def test_figures_that_no_table_shows_are_refused(copy):
         figures.Run(write=True).publish("other", [figures.Row("a", 1)])
 
 
-def test_the_command_has_no_paths_of_the_machine():
+def test_the_recorded_command_line_has_no_local_paths():
     words = ["--etcd", "/a/etcd", "--valkey=/b/c", "--no-install", "--rounds", "5", "/d/cisi"]
     assert figures.command_line("/e/bench/compare", words) == "bench/compare --rounds 5 cisi"

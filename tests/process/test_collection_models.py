@@ -50,7 +50,7 @@ def check_client_vectors(node):
     assert keys(node, vector=[0, 0, 0, 1]) == ["songs/1", "songs/2"]
 
 
-def test_they_outlast_a_leader_a_backup_and_a_restore(make_cluster, endpoints, tmp_path):
+def test_collection_models_survive_a_leader_change_and_a_restore(make_cluster, endpoints, tmp_path):
     near, far = endpoints
     cluster = started(make_cluster, two_models(near, far), 3)
     leader, node = cluster.leader(), cluster.follower()
@@ -90,7 +90,7 @@ def test_they_outlast_a_leader_a_backup_and_a_restore(make_cluster, endpoints, t
         node.start().wait_ready(60)
 
 
-def test_a_model_that_hangs_holds_up_no_other_and_a_changed_table_embeds_again(make_cluster, endpoints):
+def test_a_hanging_model_blocks_no_other_and_a_changed_model_embeds_again(make_cluster, endpoints):
     near, far = endpoints
     node = started(make_cluster, two_models(near, far)).nodes[0]
     answers = threading.Event()
@@ -145,7 +145,7 @@ def test_one_query_in_several_searches_is_embedded_by_each_model(make_cluster, e
 
 
 @pytest.mark.parametrize("own, failing", [("notes/", 1), ("hilfe/", 0)])
-def test_hidden_keys_hold_up_nobody_and_tell_nothing(make_cluster, endpoints, own, failing):
+def test_a_user_neither_waits_for_nor_learns_of_other_collections(make_cluster, endpoints, own, failing):
     near, far = endpoints
     endpoints[failing].decide = lambda _: Refusal(503)
     cluster = start_with_access_control(make_cluster(size=1, settings=two_models(near, far)))

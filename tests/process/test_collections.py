@@ -41,7 +41,7 @@ def built(db, name):
     return db.collection(name)
 
 
-def test_a_collection_of_existing_keys_corrects_by_its_own_words(db):
+def test_a_collection_over_existing_keys_corrects_typos_by_its_own_words(db):
     db.bulk_set({"shop/1": {"title": "dress", "sold": 1}, "shop/2": {"title": "dress", "sold": 9}})
     db.set("reviews/1", "a nice dres")
     assert found(db, "dres", prefix="shop/") == []
@@ -77,7 +77,7 @@ def test_the_embedder_sees_only_the_chosen_fields_and_no_secret(db, endpoint):
     assert found(db, "hunter2", collection="secrets") == ["secrets/0", "secrets/1"]
 
 
-def test_a_query_that_can_meet_no_vector_is_not_sent_to_the_embedder(db, endpoint):
+def test_a_query_for_a_collection_without_vectors_is_not_sent_to_the_embedder(db, endpoint):
     db.put_collection("diary", embed=False)
     db.set("diary/1", "confession")
     for scope in ({"collection": "diary"}, {"prefix": "diary/"}):
@@ -88,7 +88,7 @@ def test_a_query_that_can_meet_no_vector_is_not_sent_to_the_embedder(db, endpoin
     assert "confession" not in endpoint.embedded()
 
 
-def test_a_query_that_was_not_embedded_never_meets_new_vectors(cluster, db, endpoint, monkeypatch):
+def test_a_search_gets_503_if_its_collection_gains_vectors_meanwhile(cluster, db, endpoint, monkeypatch):
     db.put_collection("late", embed=False)
     node = cluster.follower()
 
@@ -135,7 +135,7 @@ def test_wrong_settings_are_refused_with_the_cause(cluster, body, cause):
     assert cause in manage(cluster, "PUT /v1/collections/wrong", body, 400)["detail"]
 
 
-def test_what_is_shown_can_be_put_again(cluster, db):
+def test_the_answer_of_get_collection_is_accepted_by_put(cluster, db):
     manage(cluster, "PUT /v1/collections/again", {"fields": ["a^2"], "embed": ["a"], "tie_break": '"a, b" desc'})
     shown = manage(cluster, "GET /v1/collections/again")
     manage(cluster, "PUT /v1/collections/again", shown)
@@ -156,7 +156,7 @@ def test_a_tenant_sees_its_own_collection_and_counts(cluster, db):
     ask(node, token, "GET /v1/search?q=word&collection=neighbour", status=400)
 
 
-def test_pages_are_searched_and_embedded_without_markup(make_cluster, endpoint, tmp_path):
+def test_html_pages_are_searched_and_embedded_without_markup(make_cluster, endpoint, tmp_path):
     one = make_cluster(size=1, settings=endpoint.settings()).start()
     cli = Cli(peers(one))
     (tmp_path / "site").mkdir()
@@ -206,7 +206,7 @@ def test_the_command_line_imports_and_a_backup_keeps_the_settings(make_cluster, 
     assert "no such collection" in cli.refused("collection", "show", "films", code=1)
 
 
-def test_weights_change_at_once(db):
+def test_changed_field_weights_apply_to_the_next_search(db):
     db.put_collection("weights", fields=["title^9", "body"], embed=False)
     db.bulk_set({"weights/1": {"title": "lamp", "body": "sofa"}, "weights/2": {"title": "sofa", "body": "lamp"}})
     assert found(db, "sofa", collection="weights") == ["weights/2", "weights/1"]
@@ -214,7 +214,7 @@ def test_weights_change_at_once(db):
     assert found(db, "sofa", collection="weights") == ["weights/1", "weights/2"]
 
 
-def test_secrets_in_and_beside_collections_change_no_answer(cluster, db):
+def test_keys_that_a_user_may_not_read_do_not_affect_search_results(cluster, db):
     db.put_collection("mixed")
     db.bulk_set({"mixed/open/1": {"a": "market"}, "open": {"a": "market day"}}, embed=True)
     token = new_user(cluster, read=["mixed/open/", "open"])["token"]

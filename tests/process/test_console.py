@@ -45,7 +45,7 @@ def data(cluster):
                    300, "the values have their vectors")
 
 
-def test_the_files_are_small_and_guarded(cluster):
+def test_console_files_are_small_cacheable_and_have_a_content_security_policy(cluster):
     node = cluster.nodes[0]
     for accept, there in (("text/html,*/*;q=0.8", "console/"), ("*/*", "/docs"), ("text/html;q=0", "/docs")):
         assert node.request("GET", "/", headers={"Accept": accept}).headers["Location"] == there
@@ -71,12 +71,12 @@ def test_an_empty_cluster_says_how_to_import(play):
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
-def test_scenario(play, data, scenario):
+def test_the_console_passes_a_scenario_on_the_sample_data(play, data, scenario):
     play(scenario)
 
 
 # Last, because it turns access control on.
-def test_access(play, data):
+def test_the_console_manages_users_and_signs_in_with_access_control(play, data):
     play("usersRolesAndTokens")
     play("expiredTokenKeepsAnEdit")
     play("unreadableRulesStay")

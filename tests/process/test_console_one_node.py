@@ -25,7 +25,7 @@ def test_an_edit_keeps_the_vector_of_a_client(play, make_cluster):
 
 
 @pytest.mark.parametrize("scenario", ("similarValues", "renameKeepsAllVectors", "droppingVectorsIsConfirmed"))
-def test_vectors_of_collections(play, make_cluster, scenario):
+def test_the_console_finds_keeps_and_drops_vectors_of_collections(play, make_cluster, scenario):
     with Endpoint() as endpoint:
         models = {f"embedding.models.{name}": endpoint.settings(name=name)["embedding"] for name in ("near", "far")}
         own = make_cluster(size=1, settings=models).start()
@@ -35,7 +35,7 @@ def test_vectors_of_collections(play, make_cluster, scenario):
 
 @pytest.mark.parametrize(
     "scenario", ("places", "boostsAndPins", "largeFacets", "facetsCountTheHits", "settingsSurvive"))
-def test_tuning(play, make_cluster, scenario):
+def test_the_console_handles_geo_search_boosts_facets_and_settings(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
     own.wait_feature_level(21)
     play(scenario, on=own)
@@ -43,14 +43,14 @@ def test_tuning(play, make_cluster, scenario):
 
 @pytest.mark.parametrize("scenario", ("editorKeepsBytes", "newJsonIsJson", "largeHits", "largeValueAsCode",
                                       "backKeepsFacets", "secondLiveLink", "manyLiveTabs"))
-def test_edges(play, make_cluster, scenario):
+def test_the_console_handles_unusual_values_and_several_live_views(play, make_cluster, scenario):
     play(scenario, on=make_cluster(size=1).start())
 
 
 @pytest.mark.parametrize("scenario", ("fileToFacets", "sampleOnAPhone", "exportsKeepValuesAndMakeNoFormulas",
                                       "copyRenameAndDelete", "treeFollowsChanges", "leasesAndLocks",
                                       "importNeedsItsCount", "fieldsWithSignsInTheirNames"))
-def test_files_and_many_keys(play, make_cluster, scenario):
+def test_the_console_imports_exports_and_manages_many_keys(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
     own.wait_feature_level(16)
     play(scenario, on=own)
@@ -59,7 +59,7 @@ def test_files_and_many_keys(play, make_cluster, scenario):
 @pytest.mark.parametrize("scenario", ("hitsShowEachFieldOnce", "dropKeepsAnEdit", "importOffers", "tablesOfAnArchive",
                                       "syncDeletesWhatItShowed", "newerAndNearer", "groups", "cutTotals",
                                       "patchAndDeleteByFilter", "aTableWorksWithTheDefaults"))
-def test_catalogue(play, make_cluster, scenario):
+def test_the_console_imports_browses_and_edits_a_catalogue(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
     own.wait_feature_level(21)
     play(scenario, on=own)

@@ -70,7 +70,7 @@ def restore_as_new(make_cluster, *arguments):
     return cluster.start(), cli, said
 
 
-def test_a_deletion_is_undone_and_nothing_newer_is_overwritten(start, target):
+def test_restore_missing_only_undoes_a_deletion_and_keeps_newer_values(start, target):
     cluster, cli = start()
     cli.ok("collection", "put", "shop", "--prefix", "shop/")
     for key in ("shop/a", "shop/b", "other"):
@@ -115,7 +115,7 @@ def test_a_new_cluster_continues_above_all_revisions_of_the_target(start, make_c
     assert third.leader().status()["revision"] > second.leader().status()["revision"]
 
 
-def test_an_encrypted_archive_needs_its_key_and_shows_a_changed_byte(start, target, tmp_path):
+def test_an_encrypted_archive_needs_its_key_and_verify_finds_a_changed_byte(start, target, tmp_path):
     key, other = tmp_path / "backup.key", tmp_path / "other.key"
     for file in key, other:
         file.write_text(secrets.token_hex(32) + "\n")
@@ -180,7 +180,7 @@ def test_a_change_of_the_key_is_reported_until_all_nodes_have_it(start, target, 
                                stdin=new.read_text("utf-16").encode())
 
 
-def test_a_missing_object_is_named_and_the_wrong_form_of_a_command_too(start, target):
+def test_missing_log_objects_and_misused_commands_are_reported(start, target):
     cluster, cli = start(size=1)
     for value in "123":
         cli.ok("put", "a", value)
@@ -208,7 +208,7 @@ def point(link, to):
 
 
 @pytest.mark.parametrize("backlog, expected_spans", [("1GiB", 1), ("0", 2)])
-def test_an_outage_holds_up_no_write_and_keeps_a_bounded_log(start, target, backlog, expected_spans):
+def test_an_outage_of_the_target_blocks_no_write_and_the_log_stays_bounded(start, target, backlog, expected_spans):
     storage = {"segment_bytes": "16KiB", "snapshot_log_bytes": "64KiB", "snapshot_keep_entries": 0}
     mounted = target.with_name("mounted")
     mounted.mkdir()
@@ -393,5 +393,5 @@ def test_broken_links_and_dates_in_the_future_are_named(start, target, make_clus
     assert "in the future" in cli("restore", "--from", str(target), "--to-time", moment)[2]
 
 
-def test_a_file_beside_new_dir_is_told_its_option(tmp_path):
+def test_restore_with_new_dir_and_a_file_suggests_the_snapshot_option(tmp_path):
     assert "--snapshot a.snap" in Cli([]).refused("restore", "a.snap", "--new-dir", str(tmp_path), code=INVALID)

@@ -42,7 +42,7 @@ def head_of(node, method, target, headers, body=None):
         ("GET", "/v1/kv/a", {"Host": "unknown.example"}, None, 421),
     ],
 )
-def test_a_listed_page_can_read_every_answer(node, method, target, headers, body, status):
+def test_every_answer_to_a_listed_origin_has_cors_headers(node, method, target, headers, body, status):
     answered, head = head_of(node, method, target, {**headers, **PAGE}, body)
     assert (answered, head["Access-Control-Allow-Origin"]) == (status, SHOP)
     assert "Origin" in head.get_all("Vary")

@@ -22,7 +22,7 @@ def test_the_cluster_agrees_with_the_model(seed, tmp_path):
     assert not failure, f"{failure.message}\n`tests/crossing --seed {seed}` shrinks this failure."
 
 
-def test_every_way_of_reading_notices_changes_that_the_model_lacks(run):
+def test_control_every_kind_of_read_detects_a_difference_from_the_model(run):
     run.step("put", key="a/1", content=["json", "run m1", 7])
     run.read_everything()
     run.ask("DELETE /v1/kv/a/1")
@@ -37,7 +37,7 @@ def test_every_way_of_reading_notices_changes_that_the_model_lacks(run):
         run.step("dump")
 
 
-def test_a_protected_text_at_the_endpoint_is_noticed(run):
+def test_control_protected_text_sent_to_the_embedder_is_detected(run):
     run.step("collection", name="a", embed=False)
     run.step("put", key="a/1", content=["json", "run m1", 7])
     run.ask("DELETE /v1/collections/a")

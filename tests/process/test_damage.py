@@ -51,7 +51,7 @@ def damage_snapshot(node):
 
 
 @pytest.mark.parametrize("how", ["zeroed", "cut short"])
-def test_a_log_that_loses_its_end_after_a_clean_stop(make_cluster, tmp_path, how):
+def test_a_log_truncated_after_a_clean_stop_prevents_the_start_until_recovery(make_cluster, tmp_path, how):
     cluster = make_cluster(size=1, settings=SMALL).start()
     node = cluster.nodes[0]
     fill(cluster)
@@ -103,7 +103,7 @@ def test_without_its_only_segment_a_node_is_restored_from_its_snapshot(make_clus
     assert len(content_of(node.start().wait_ready())) == 60
 
 
-def test_a_member_notices_its_lost_end_without_a_leader(make_cluster):
+def test_a_member_detects_its_truncated_log_without_a_leader(make_cluster):
     cluster = make_cluster(settings=SMALL).start()
     fill(cluster)
     cluster.wait_settled()

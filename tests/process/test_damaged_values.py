@@ -133,7 +133,7 @@ def check_start_and_recovery(node, values, kind, tmp_path):
 
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("kind", KINDS)
-def test_each_kind_of_file_is_harmed_under_a_stopped_node(make_cluster, tmp_path, kind, seed):
+def test_damage_while_a_node_is_stopped_is_harmless_or_reported(make_cluster, tmp_path, kind, seed):
     dice = random.Random(f"{seed} {kind}")
     node = make_cluster(size=1, settings=SETTINGS).start().nodes[0]
     values = fill(node, dice)
@@ -147,7 +147,7 @@ def test_each_kind_of_file_is_harmed_under_a_stopped_node(make_cluster, tmp_path
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_each_kind_of_file_is_harmed_under_a_running_node(make_cluster, tmp_path, seed):
+def test_damage_while_a_node_is_running_is_harmless_or_reported(make_cluster, tmp_path, seed):
     """The nodes run at the same time, because each checks its files only every five seconds."""
     dice = random.Random(seed)
     cases = []
@@ -185,7 +185,7 @@ def filled(make_cluster):
     return node, values, tables
 
 
-def test_a_damaged_length_in_the_manifest_costs_no_table(filled, tmp_path):
+def test_a_damaged_record_length_in_the_manifest_loses_no_values(filled, tmp_path):
     node, values, _ = filled
     node.kill()
     (manifest,) = KINDS["manifest"](node)
@@ -323,7 +323,7 @@ def test_recover_reads_a_volume_that_has_become_read_only(filled, tmp_path, smal
     assert lost_keys(troupe("recover", "--data-dir", volume, "--backup", tmp_path / "saved")) == {"k3"}
 
 
-def test_damage_in_deleted_values_stops_nothing(filled):
+def test_damage_in_deleted_values_prevents_neither_cleanup_nor_restart(filled):
     node, values, tables = filled
     flip(tables["k3"], 100)
     for number in range(10):

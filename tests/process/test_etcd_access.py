@@ -71,7 +71,7 @@ def test_a_certificate_names_the_user(cluster, files):
     assert 'names "nobody", and there is no such user' in nobody.refusal("get", "shop/1")
 
 
-def test_a_login_comes_before_the_certificate(cluster, files):
+def test_a_password_login_takes_precedence_over_the_certificate(cluster, files):
     assert ctl(cluster.follower(), files, "shop", "--user", f"root:{PASSWORD}")("put", "other", "v") == ["OK"]
     assert DENIED in ctl(cluster.follower(), files, "root", "--user", f"shop:{PASSWORD}").refusal("put", "other", "v")
 
@@ -85,7 +85,7 @@ def test_a_lease_belongs_to_the_user_of_the_certificate(cluster, files):
     assert "revoked" in by_password("lease", "revoke", own)[0]
 
 
-def test_a_lease_goes_by_its_keys_and_is_never_called_expired(cluster, files):
+def test_access_to_a_lease_follows_its_keys_and_a_refusal_is_no_expiry(cluster, files):
     shop, other = (ctl(cluster.follower(), files, name) for name in ("shop", "root"))
     lease = other("lease", "grant", "100")[0].split()[1]
 
@@ -124,7 +124,7 @@ def test_root_needs_only_a_certificate_and_names_may_have_colons(tmp_path, files
         assert "keepalived" in master("lease", "keep-alive", "--once", lease)[0]
 
 
-def test_a_watch_ends_with_its_user(cluster, files):
+def test_a_watch_ends_when_its_user_is_deleted(cluster, files):
     shop = ctl(cluster.leader(), files, "shop")
     revision = shop.json("put", "shop/watched", "before")["header"]["revision"]
     with ctl(cluster.follower(), files, "leaving").start("watch", "--rev", str(revision), "shop/watched") as printed:
@@ -148,7 +148,7 @@ def test_the_port_needs_tls_and_a_certificate(cluster, files):
     assert node.metrics()["troupe_grpc_tls_handshakes_failed_total"] == 2
 
 
-def test_a_certificate_names_nobody_unless_the_setting_says_so(tmp_path, files):
+def test_a_certificate_identifies_no_user_unless_that_is_configured(tmp_path, files):
     with Cluster(tmp_path, size=1, settings=settings_of(files, users=False), etcd=True) as cluster:
         add_users(start_with_access_control(cluster))
         assert "user name is empty" in ctl(cluster.nodes[0], files, "shop").refusal("get", "shop/1")
@@ -168,7 +168,7 @@ def test_an_open_cluster_takes_any_name_and_password_and_renews_its_certificate(
         assert ctl(node, own, "nobody")("get", "a") == ["a", "v"]
 
 
-def test_the_authority_of_the_peers_is_refused_for_clients(tmp_path, files):
+def test_a_node_does_not_start_if_clients_and_peers_share_a_ca(tmp_path, files):
     settings = {"tls": tls(files / "nodes"), **settings_of(files, ca="nodes")}
     with Cluster(tmp_path, size=1, settings=settings, etcd=True) as cluster:
         node = cluster.nodes[0].start()
@@ -187,7 +187,7 @@ def test_calls_without_a_valid_token_are_refused_in_the_words_of_etcd(plain):
                 "INVALID_ARGUMENT", "etcdserver: authentication failed, invalid user ID or password")
 
 
-def test_any_user_sees_members_and_status_and_few_may_compact(plain):
+def test_any_user_sees_members_and_status_but_compaction_needs_permission(plain):
     with logged_in(plain, "reader") as reader, logged_in(plain, "shop") as shop, logged_in(plain, "root") as root:
         assert reader.Status().version and len(reader.MemberList().members) == 1
         revision = shop.Put(key=b"shop/1").header.revision
@@ -196,7 +196,7 @@ def test_any_user_sees_members_and_status_and_few_may_compact(plain):
         root.Compact(revision=revision)
 
 
-def test_a_waiter_whose_login_has_ended_leaves_no_key(plain):
+def test_a_lock_waiter_whose_token_became_invalid_leaves_no_key(plain):
     manage(plain, "PUT /v1/users/waiter", {"roles": ["shop"], "password": PASSWORD})
     with logged_in(plain, "root") as root, logged_in(plain, "waiter") as waiter:
         def queued():
@@ -211,7 +211,7 @@ def test_a_waiter_whose_login_has_ended_leaves_no_key(plain):
         wait_until(lambda: queued() == 0, 10, "its removal")
 
 
-def test_without_a_quorum_the_permissions_of_the_node_decide(tmp_path):
+def test_without_a_quorum_a_node_checks_permissions_from_its_local_state(tmp_path):
     with Cluster(tmp_path, etcd=True) as cluster:
         add_users(start_with_access_control(cluster))
         with logged_in(cluster, "shop") as shop, shop.watch(key=b"shop/1") as stream:
@@ -234,7 +234,7 @@ def test_the_size_of_the_data_is_exact_only_for_a_monitor(plain):
 
 
 @pytest.mark.quiet
-def test_many_logins_at_once_are_no_guesses(plain):
+def test_concurrent_correct_logins_are_not_rate_limited(plain):
     with GrpcClient(plain.nodes[0].etcd_address) as client, concurrent.futures.ThreadPoolExecutor(100) as threads:
         tokens = set(threads.map(lambda _: client.Authenticate(name="root", password=PASSWORD).token, range(100)))
     assert len(tokens) == 100
@@ -242,7 +242,7 @@ def test_many_logins_at_once_are_no_guesses(plain):
 
 
 @pytest.mark.quiet
-def test_many_guesses_at_once_are_limited(plain):
+def test_concurrent_wrong_passwords_are_rate_limited(plain):
     with GrpcClient(plain.nodes[0].etcd_address) as client, concurrent.futures.ThreadPoolExecutor(20) as threads:
         refusals = threads.map(lambda n: client.refusal("Authenticate", name="leaving", password=str(n)), range(20))
         codes = [code for code, _ in refusals]
@@ -250,7 +250,7 @@ def test_many_guesses_at_once_are_limited(plain):
     assert 10 <= codes.count("INVALID_ARGUMENT") <= 11
 
 
-def test_a_login_needs_no_room_among_the_users_tokens(plain):
+def test_a_login_succeeds_when_the_user_has_reached_the_token_limit(plain):
     manage(plain, "PUT /v1/users/full", {"roles": ["shop"], "password": PASSWORD})
     with concurrent.futures.ThreadPoolExecutor(16) as threads:
         made = list(threads.map(lambda _: manage(plain, "POST /v1/tokens", {"user": "full"}, 201), range(1_000)))

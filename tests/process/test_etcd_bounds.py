@@ -22,7 +22,7 @@ def node(tmp_path_factory):
 
 
 @pytest.mark.parametrize("depth, expected", [(30, 200), (31, 400), (40, 400)])
-def test_a_nested_transaction_is_answered_or_refused(node, depth, expected):
+def test_a_nested_transaction_is_refused_only_beyond_the_depth_limit(node, depth, expected):
     assert post_json(node.http_port, "/v3/kv/put", {"key": "YQ==", "value": "YQ=="})[0] == 200
     txn = {"success": [{"request_range": {"key": "YQ=="}}]}
     for _ in range(depth):
@@ -72,7 +72,7 @@ def peak_resident_bytes(node):
 
 @pytest.mark.parametrize("part, count", [(b"\x0a\x00", 500_000), (b"\x0a\x00", 100_000), (b"\x7a\x00", 500_000)],
                          ids=["too many comparisons", "comparisons that fit once", "unknown fields"])
-def test_small_requests_of_many_parts_are_counted_before_they_are_decoded(node, part, count):
+def test_small_requests_that_decode_to_many_objects_use_bounded_memory(node, part, count):
     before = peak_resident_bytes(node)
     all_sent = threading.Barrier(25)
 
@@ -95,7 +95,7 @@ def test_a_json_request_of_too_many_objects_is_refused(node):
     assert (status, answer["error"]) == (400, "a request may have 300000 objects")
 
 
-def test_large_ranges_at_once_are_answered_or_may_be_repeated(node):
+def test_concurrent_large_ranges_succeed_or_fail_as_unavailable(node):
     with GrpcClient(node.etcd_address) as client:
         client.put_all([(b"wide/%d" % number, bytes(MIB)) for number in range(16)], each=1)
         calls = [client.start("Range", **prefix(b"wide/")) for _ in range(12)]
@@ -103,7 +103,7 @@ def test_large_ranges_at_once_are_answered_or_may_be_repeated(node):
         assert len(client.Range(**prefix(b"wide/")).kvs) == 16
 
 
-def test_a_range_is_sent_from_the_stored_values(node):
+def test_a_range_larger_than_the_memory_budget_is_sent_over_grpc_but_not_as_json(node):
     sizes = [0, 1, 127, 511, 512, 16_384, *[24_000] * (2 * BUDGET // 24_000)]
     pairs = [(b"pods/%05d" % number, bytes([128 + number % 100]) * size) for number, size in enumerate(sizes)]
     with GrpcClient(node.etcd_address) as client:

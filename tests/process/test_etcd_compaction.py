@@ -58,7 +58,7 @@ def test_a_transaction_that_reads_a_compacted_revision_writes_nothing_at_any_nod
             assert client.Range(key=b"unwritten").count == 0
 
 
-def test_what_the_compacted_revision_replaced_is_gone_and_its_events_stay(make_cluster):
+def test_compaction_erases_previous_values_but_keeps_the_events_of_its_revision(make_cluster):
     node = make_cluster(size=1, etcd=True).start().nodes[0]
     with GrpcClient(node.etcd_address) as client, client.watch(**prefix(b"k"), prev_kv=True) as early:
         client.put_all([(b"k1", b"secret"), (b"k2", b"secret")])
@@ -78,7 +78,7 @@ def test_what_the_compacted_revision_replaced_is_gone_and_its_events_stay(make_c
         assert node.request("GET", f"/v1/watch?prefix=k&from_revision={revision - 1}&wait=9s{options}").status == status
 
 
-def test_the_size_in_use_lacks_a_value_after_its_deletion_and_a_compaction(make_cluster):
+def test_db_size_in_use_shrinks_after_a_deletion_and_a_compaction(make_cluster):
     with GrpcClient(make_cluster(size=1, etcd=True).start().nodes[0].etcd_address) as client:
         for _ in range(2):
             client.Put(key=b"large", value=bytes(500_000))
@@ -88,14 +88,14 @@ def test_the_size_in_use_lacks_a_value_after_its_deletion_and_a_compaction(make_
             wait_until(lambda: 0 < client.Status().dbSizeInUse < 10_000, 10, "a small size")
 
 
-def test_a_watch_from_the_empty_store_is_compacted_too(make_cluster):
+def test_a_watch_from_revision_1_is_cancelled_after_a_compaction(make_cluster):
     with GrpcClient(make_cluster(size=1, etcd=True).start().nodes[0].etcd_address) as client:
         client.Compact(revision=client.Put(key=b"k").header.revision)
         with client.watch(key=b"k", start_revision=1) as stream:
             assert stream.next().compact_revision == 2
 
 
-def test_a_range_without_a_revision_is_never_compacted(cluster):
+def test_a_range_without_a_revision_succeeds_during_compactions(cluster):
     done = threading.Event()
 
     def compact(client):

@@ -20,7 +20,7 @@ def ctl(cluster):
     return Etcdctl(*(node.etcd_address for node in cluster.nodes))
 
 
-def test_put_get_and_del(ctl):
+def test_etcdctl_puts_gets_and_deletes_keys(ctl):
     for name, value in (("a", "3"), ("b", "1"), ("c", "2")):
         assert ctl("put", f"kv/{name}", value) == ["OK"]
     revision = ctl.json("get", "kv/a")["header"]["revision"]
@@ -35,13 +35,13 @@ def test_put_get_and_del(ctl):
     assert ctl("get", "kv/", "--prefix") == []
 
 
-def test_txn(ctl):
+def test_etcdctl_txn_takes_the_branch_that_its_compare_selects(ctl):
     script = b'create("txn") = "0"\n\nput txn first\n\nget txn\n\n'
     assert ctl("txn", stdin=script) == ["SUCCESS", "", "OK"]
     assert ctl("txn", stdin=script) == ["FAILURE", "", "txn", "first"]
 
 
-def test_watch_and_compaction(ctl):
+def test_etcdctl_watches_changes_and_compacts_the_history(ctl):
     first = ctl.json("put", "watch/a", "1")["header"]["revision"]
     with ctl.start("watch", "watch/", "--prefix", "--prev-kv", f"--rev={first}") as watch:
         assert [watch.next() for _ in range(3)] == ["PUT", "watch/a", "1"]
@@ -53,7 +53,7 @@ def test_watch_and_compaction(ctl):
     assert "has been compacted" in ctl.refusal("get", "watch/a", f"--rev={first}")
 
 
-def test_lease(ctl):
+def test_etcdctl_grants_renews_and_revokes_a_lease(ctl):
     lease, = re.fullmatch(r"lease (\w+) granted with TTL\(600s\)", ctl("lease", "grant", "600")[0]).groups()
     ctl("put", "leased", "x", f"--lease={lease}")
     shown, = ctl("lease", "timetolive", lease, "--keys")
@@ -68,7 +68,7 @@ def test_lease(ctl):
     assert "requested lease not found" in ctl.refusal("put", "leased", "x", f"--lease={lease}")
 
 
-def test_one_holder_of_a_lock_is_inside_at_a_time(ctl, tmp_path):
+def test_etcdctl_lock_admits_one_holder_at_a_time(ctl, tmp_path):
     inside = f"mkdir {tmp_path}/inside && sleep 0.1 && rmdir {tmp_path}/inside && echo alone"
     holders = [ctl.start("lock", "mutex", "--", "sh", "-c", inside) for _ in range(5)]
     try:
@@ -80,7 +80,7 @@ def test_one_holder_of_a_lock_is_inside_at_a_time(ctl, tmp_path):
     assert ctl("get", "mutex", "--prefix") == []
 
 
-def test_elect(ctl):
+def test_etcdctl_elect_passes_leadership_to_the_next_candidate(ctl):
     with ctl.start("elect", "office", "first") as first:
         assert first.next().startswith("office/") and first.next() == "first"
         with ctl.start("elect", "office", "second") as second, ctl.start("elect", "office", "--listen") as listener:
@@ -92,7 +92,7 @@ def test_elect(ctl):
             assert [listener.next() for _ in range(2)] == second.messages
 
 
-def test_members_and_their_status(cluster):
+def test_etcdctl_shows_the_members_with_their_status_and_health(cluster):
     ctl = Etcdctl(cluster.follower().etcd_address)
     members = {member["name"]: member for member in ctl.json("member", "list")["members"]}
     assert {name: member["clientURLs"] for name, member in members.items()} == {
@@ -110,7 +110,7 @@ def test_members_and_their_status(cluster):
 
 
 @pytest.mark.quiet
-def test_move_leader(cluster, ctl):
+def test_etcdctl_move_leader_transfers_the_leadership(cluster, ctl):
     target = cluster.follower()
     member, = (one["ID"] for one in ctl.json("member", "list")["members"] if one["name"] == target.id)
     assert ctl("move-leader", f"{member:x}")[0].endswith(f" to {member:x}")
@@ -118,7 +118,7 @@ def test_move_leader(cluster, ctl):
     assert "bad leader transferee" in ctl.refusal("move-leader", "1234")
 
 
-def test_defrag_and_alarms(ctl):
+def test_etcdctl_defrag_succeeds_and_no_alarm_is_listed(ctl):
     assert [line.partition("[")[0] for line in ctl("defrag")] == ["Finished defragmenting etcd member"] * 3
     assert ctl("alarm", "list") == []
 
@@ -126,6 +126,6 @@ def test_defrag_and_alarms(ctl):
 @pytest.mark.parametrize("arguments, instead", [
     ("member remove 1234", "troupe member"), ("member promote 1234", "troupe member"),
 ])
-def test_what_is_not_implemented_names_the_command_for_it(cluster, arguments, instead):
+def test_an_unimplemented_etcdctl_command_names_its_replacement(cluster, arguments, instead):
     said = Etcdctl(cluster.nodes[0].etcd_address).refusal(*arguments.split())
     assert "Unimplemented" in said and instead in said

@@ -200,7 +200,7 @@ def test_answers_and_events_are_those_of_etcd(tmp_path, make_cluster):
     assert all(both.counts[method, "ok"] for method in (*METHODS, "events compared"))
 
 
-def test_one_other_value_is_noticed(tmp_path, make_cluster):
+def test_control_a_value_that_differs_from_etcd_is_detected(tmp_path, make_cluster):
     """The control."""
     with comparison(tmp_path / "etcd", make_cluster(size=1, etcd=True).start().nodes[0]) as both:
         for side, value in zip(both.sides, (b"same", b"other")):

@@ -156,7 +156,7 @@ def test_calls_and_streams_end_as_in_etcd(sides):
     assert not found, f"TROUPE_SEED={SEED}\n" + "\n".join(found)
 
 
-def test_one_other_outcome_is_noticed(sides):
+def test_control_an_outcome_that_differs_from_etcd_is_detected(sides):
     """The control."""
     def a_value(s):
         yield s.at.call("Range", key=b"differs")

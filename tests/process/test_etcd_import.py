@@ -98,7 +98,7 @@ def test_all_keys_are_copied_with_their_types(cluster, etcd, source, target, cli
     assert [one.headers.get_content_subtype() for one in answers] == ["json", "plain", "octet-stream"]
 
 
-def test_a_prefix_and_keys_that_exist(etcd, source, target, cli):
+def test_import_copies_a_prefix_and_overwrites_keys_only_with_replace(etcd, source, target, cli):
     revision = source.put_all([(b"a", b"1"), (b"a/1", b"2"), (b"a0", b"3")])
     target.Put(key=b"a", value=b"own")
     assert "--replace" in cli.refused("import", "--etcd", etcd.etcd_address, code=NO)
@@ -137,7 +137,7 @@ def test_a_lease_whose_id_cannot_be_kept_gets_another(etcd, source, target, cli)
     assert len({lease for _, _, lease in content(target)} - {0, -5, 7}) == 2
 
 
-def test_writes_during_the_copy_are_not_in_it(source, target, cli):
+def test_writes_during_the_import_are_not_copied(source, target, cli):
     source.put_all([(b"key/%03d" % number, b"old") for number in range(200)])
     before = content(source)
     source.Put(key=b"leased", lease=source.LeaseGrant(ID=9, TTL=600).ID)
@@ -153,21 +153,21 @@ def test_writes_during_the_copy_are_not_in_it(source, target, cli):
     assert content(target) == before
 
 
-def test_a_compaction_during_the_copy_stops_it_before_the_first_write(source, target, cli):
+def test_a_compaction_in_etcd_stops_the_import_before_its_first_write(source, target, cli):
     source.put_all([(b"key/%03d" % number, b"") for number in range(200)])
     with relay(source, lambda: source.Compact(revision=source.Put(key=b"other").header.revision)) as address:
         assert "a compaction removed the revision" in cli.refused("import", "--etcd", address, code=NO)
     assert content(target) == []
 
 
-def test_a_key_that_is_too_long_stops_it_before_the_first_write(etcd, source, target, cli):
+def test_a_key_that_is_too_long_stops_the_import_before_its_first_write(etcd, source, target, cli):
     source.put_all([(b"a", b""), (b"long/" + b"x" * 5_000, b"")])
     said = cli.refused("import", "--etcd", etcd.url, code=INVALID)
     assert 'the key "long/xxx' in said and "5005" in said and "4096" in said
     assert content(target) == []
 
 
-def test_endpoints_that_are_no_etcd(cluster, etcd, source, cli):
+def test_unreachable_or_invalid_etcd_endpoints_are_reported(cluster, etcd, source, cli):
     nobody, node = f"127.0.0.1:{free_port()}", cluster.nodes[0]
     assert f"etcd at {nobody}: " in cli.refused("import", "--etcd", nobody, code=UNAVAILABLE)
     for wrong in (node.address, f"https://{etcd.etcd_address}"):
@@ -181,7 +181,7 @@ def test_endpoints_that_are_no_etcd(cluster, etcd, source, cli):
     assert b"1 items written" in cli.ok("import", "--etcd", f"{nobody},{etcd.url}")
 
 
-def test_certificates_and_passwords(tmp_path, target, cli):
+def test_import_authenticates_to_etcd_with_certificates_and_passwords(tmp_path, target, cli):
     folder = certificates(tmp_path / "certificates", "server", "client")
     ca, certificate, key = (f"{folder}/{name}.pem" for name in ("ca", "client", "client-key"))
     with Etcd(tmp_path / "etcd", "--cert-file", f"{folder}/server.pem", "--key-file", f"{folder}/server-key.pem",
@@ -229,7 +229,7 @@ def test_revisions_continue_above_those_of_etcd(tmp_path, etcd, source):
                         assert stream.next().compact_revision > revision
 
 
-def test_the_copy_waits_in_a_file(tmp_path, etcd, source, target, cli):
+def test_import_buffers_the_keys_in_a_temporary_file_and_removes_it(tmp_path, etcd, source, target, cli):
     source.put_all([(b"key", b"value")])
     cli.environment["TMPDIR"] = str(tmp_path / "missing")
     assert "TMPDIR" in cli.refused("import", "--etcd", etcd.url, code=INVALID)

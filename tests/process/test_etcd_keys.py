@@ -61,7 +61,7 @@ def test_values_get_their_type_and_come_back_byte_for_byte(node, client, value, 
     assert (again.body, again.headers.get_content_type()) == (value, media_type)
 
 
-def test_keys_that_are_not_utf8(node, client):
+def test_keys_that_are_not_utf8_are_the_same_over_grpc_and_http(node, client):
     client.Put(key=b"raw/\xff\0", value=b"from etcd")
     assert node.request("GET", "/v1/kv/raw%2F%FF%00").body == b"from etcd"
     assert node.request("PUT", "/v1/kv/raw%2F%FE", b"from HTTP").status == 201
@@ -77,7 +77,7 @@ def test_a_key_with_a_ttl_has_no_lease_and_expires(node, client):
     assert client.Txn(compare=[{"key": b"ttl", "target": "LEASE", "lease": 0}]).succeeded
 
 
-def test_leases_are_shared(cluster, node, client):
+def test_leases_are_shared_between_etcd_clients_and_the_command_line(cluster, node, client):
     cli = Cli(peers(cluster))
     lease = client.LeaseGrant(TTL=600).ID
     cli.ok("put", "shared", "x", "--lease", str(lease))
@@ -90,7 +90,7 @@ def test_leases_are_shared(cluster, node, client):
 
 
 @pytest.mark.parametrize("count, size", [(2_500, 10), (12, 800_000)], ids=["many", "large"])
-def test_a_range_larger_than_a_page_is_whole(node, client, count, size):
+def test_a_range_larger_than_a_page_is_returned_completely(node, client, count, size):
     """A page has 1,000 keys or 4 MiB."""
     start = b"page%d/" % count
     span = prefix(start)
@@ -132,7 +132,7 @@ def test_the_pages_of_a_range_are_of_one_revision(client):
         writing.result()
 
 
-def test_more_than_a_transaction_may_return_is_refused_or_whole(client):
+def test_a_result_above_16_mib_is_refused_except_for_a_plain_range(client):
     """16 MiB. A range outside of a transaction has no such limit."""
     written = [(b"huge/%02d" % number, bytes(1_000_000)) for number in range(20)]
     revision = client.put_all(written, each=1)
@@ -172,7 +172,7 @@ def test_the_longest_keys_can_be_paged_and_watched(client):
     assert client.Range(key=keys[0], revision=revision).count == 1
 
 
-def test_the_place_behind_a_longest_key_may_bound_a_transaction_or_deletion(client):
+def test_the_successor_of_a_longest_key_is_a_valid_range_bound(client):
     keys = [(b"bound/%d" % number).ljust(4_096, b"x") for number in range(3)]
     client.put_all([(key, b"") for key in keys])
     second = {"key": keys[0] + b"\0", "range_end": keys[1] + b"\0"}
@@ -200,7 +200,7 @@ def test_requests_beyond_the_limits_change_nothing(client):
     assert client.Range(key=b"k").header.revision == revision
 
 
-def test_a_page_of_another_site_reaches_nothing(node, client):
+def test_cross_site_requests_to_the_json_gateway_are_refused(node, client):
     request = {"key": base64.b64encode(b"foreign").decode()}
     for path in ("/v3/kv/put", "/v3beta/kv/put", "/v3/kv/range", "/v3/watch"):
         for page in ({"Origin": "http://other.example"}, {"Origin": "null"}, {"Sec-Fetch-Site": "cross-site"}):

@@ -112,7 +112,7 @@ def test_a_halted_node_does_not_remove_the_key_of_the_repeated_call(queue, repea
 
 
 @EACH_WAY
-def test_a_call_that_a_halted_node_reads_late_leaves_the_waiting_one_alone(queue):
+def test_an_abandoned_call_that_a_halted_node_reads_late_does_not_disturb_its_retry(queue):
     held = queue.hold()
     with halted(queue.follower):
         queue.caller.timeout = 0.5
@@ -137,7 +137,7 @@ def test_a_call_that_a_halted_node_reads_after_its_client_has_left_writes_nothin
 
 
 @pytest.mark.parametrize("method, over_json", [("Lock", True), ("Campaign", True)])
-def test_a_client_that_closes_its_sending_side_with_the_request_gets_a_free_lock(queue):
+def test_a_client_that_half_closes_after_its_request_still_gets_a_free_lock(queue):
     body = json.dumps(as_json(request_of(queue.method, name=queue.name, lease=queue.own)))
     head = f"POST /v3/{JSON_PATHS[queue.method]} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n"
     with socket.create_connection(("127.0.0.1", queue.follower.http_port), TIMEOUT) as client:
@@ -177,7 +177,7 @@ def test_a_call_that_is_given_up_without_a_quorum_leaves_no_key(cluster, queue):
 
 
 @pytest.mark.parametrize("method, over_json", [("Lock", False)])
-def test_calls_whose_keys_are_made_after_they_were_given_up_leave_none(cluster, queue):
+def test_calls_that_commit_after_their_cancellation_leave_no_key(cluster, queue):
     """The leader has their entries, and commits them when the others are back."""
     leader = cluster.leader()
     with halted(*(node for node in cluster.nodes if node is not leader)):

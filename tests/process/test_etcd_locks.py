@@ -101,7 +101,7 @@ def test_a_waiter_whose_lease_has_ended_gets_no_lock(clients, pool):
     assert "requested lease not found" in one.refusal("Lock", name=b"ended", lease=ended)[1]
 
 
-def test_the_service_and_etcdctl_exclude_each_other(clients):
+def test_the_lock_service_and_etcdctl_lock_exclude_each_other(clients):
     one = clients[0]
     held = one.Lock(name=b"both", lease=lease(one))
     with Etcdctl(one.address).start("lock", "both") as other:
@@ -111,7 +111,7 @@ def test_the_service_and_etcdctl_exclude_each_other(clients):
         assert other.next().startswith("both/")
 
 
-def test_a_wiped_cluster_gives_out_other_leases_and_so_other_locks(tmp_path):
+def test_a_wiped_cluster_does_not_reuse_lease_ids_or_lock_keys(tmp_path):
     with Cluster(tmp_path, size=1, etcd=True) as single:
         (node,) = single.nodes
         with GrpcClient(single.start().nodes[0].etcd_address) as before:
@@ -126,7 +126,7 @@ def test_a_wiped_cluster_gives_out_other_leases_and_so_other_locks(tmp_path):
             assert new < 2**53
 
 
-def test_an_election(cluster, clients, pool):
+def test_observers_follow_campaign_proclaim_and_resign(cluster, clients, pool):
     one, two, three = clients
     assert one.refusal("Leader", name=b"office") == ("UNKNOWN", "election: no leader")
     with (three.stream("Observe").send(name=b"office") as observer,

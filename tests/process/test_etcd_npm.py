@@ -14,7 +14,7 @@ def cluster(tmp_path_factory):
 
 
 @pytest.mark.parametrize("case", ["keys", "watch", "leases", "locks", "elections", "stm"])
-def test_npm_etcd3(cluster, case):
+def test_the_npm_client_etcd3_works_with_a_cluster(cluster, case):
     command = ["node", CHECKOUT / "tests" / "etcd3" / "cases.mjs", case, *(node.etcd_address for node in cluster.nodes)]
     done = subprocess.run(command, capture_output=True, text=True, timeout=90, check=False)
     assert (done.returncode, done.stdout) == (0, "passed\n"), done.stderr

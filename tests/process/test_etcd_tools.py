@@ -76,7 +76,7 @@ def troupe(node, *arguments):
                           capture_output=True, text=True, timeout=60, check=False)
 
 
-def test_the_port_answers_http(node):
+def test_the_etcd_port_serves_probes_and_the_json_gateway_over_http(node):
     assert json.loads(get(node, "/version")[1])["etcdserver"].startswith("3.5.")
     assert get(node, "/health") == (200, '{"health":"true"}')
     assert get(node, "/livez") == get(node, "/readyz") == get(node, "/readyz/non_learner") == (200, "ok\n")
@@ -90,11 +90,11 @@ def test_the_port_answers_http(node):
 @pytest.mark.parametrize("line, status", [
     ("GET /v1/kv/json", 404), ("PUT /v1/kv/json", 404), ("GET /", 404), ("GET /readyz/other", 404), ("POST /v3/", 404),
     ("GET /livezz", 404), ("POST /health", 405), ("PUT /metrics", 405), ("GET /health?a=%zz", 400)])
-def test_other_requests_are_refused(node, line, status):
+def test_the_etcd_port_refuses_unknown_paths_and_methods(node, line, status):
     assert http_request(node.etcd_port, *line.split()).status == status
 
 
-def test_pages_of_other_sites_are_refused(node):
+def test_the_etcd_port_refuses_cross_site_requests(node):
     put = {"key": encoded("forged"), "value": ""}
     assert post_json(node.etcd_port, "/v3/kv/put", put, headers={"Origin": "https://other.example"})[0] == 403
     assert post_json(node.etcd_port, "/v3/kv/range", put, headers={"Host": "other.example"})[0] == 421
@@ -130,7 +130,7 @@ def test_a_watch_over_json_goes_on_after_a_large_event(node):
             assert watch.next()["result"]["events"][0]["kv"]["value"] == encoded(value)
 
 
-def test_probes_and_a_snapshot_without_a_quorum(tmp_path):
+def test_without_a_quorum_a_node_is_live_but_not_ready_and_saves_a_snapshot(tmp_path):
     with Cluster(tmp_path, etcd=True) as cluster:
         cluster.start().write("kept", "v")
         cluster.wait_settled()
@@ -163,7 +163,7 @@ def test_a_full_cluster_is_unhealthy_but_ready(tmp_path):
 
 
 @pytest.mark.parametrize("version", ["1.1", "2"])
-def test_tls_and_users_hold_for_http(secured, files, version):
+def test_http_on_the_etcd_port_uses_tls_and_checks_permissions(secured, files, version):
     def ask(user, target, *options):
         return curl(secured, files, user, target, f"--http{version}", *options)
 
@@ -176,7 +176,7 @@ def test_tls_and_users_hold_for_http(secured, files, version):
     assert ask("shop", "/v3/kv/put", "-d", json.dumps({"key": encoded("other")}))[0] == 403
 
 
-def test_a_large_request_and_many_connections_with_tls(secured, files):
+def test_large_requests_succeed_on_many_tls_connections(secured, files):
     context = ssl.create_default_context(cafile=files / "nodes/ca.pem")
     context.load_cert_chain(files / "clients/shop.pem", files / "clients/shop-key.pem")
     body = json.dumps({"key": encoded("shop/large"), "value": encoded("v" * 300_000)})
@@ -186,7 +186,7 @@ def test_a_large_request_and_many_connections_with_tls(secured, files):
         assert {answer.status for answer in answers} == {200}
 
 
-def test_the_health_service(node):
+def test_the_grpc_health_service_reports_serving_and_unknown_services(node):
     serving, service_unknown, other = b"\x08\x01", b"\x08\x03", b"\x0a\x05other"
     with GrpcClient(node.etcd_address) as client:
         check = client.channel.unary_unary("/grpc.health.v1.Health/Check")
@@ -241,7 +241,7 @@ def test_metrics_have_the_names_of_etcd(node):
     wait_until(lambda: value_of("etcd_mvcc_db_total_size_in_bytes") > 10_000, 30, "the size is shown")
 
 
-def test_a_snapshot_is_a_backup(node, tmp_path):
+def test_a_snapshot_saved_by_etcdctl_is_restored_by_troupe(node, tmp_path):
     pairs = [(b"saved/%d" % n, os.urandom(100_000)) for n in range(40)]
     with GrpcClient(node.etcd_address) as client:
         client.put_all(pairs, each=10)
@@ -260,7 +260,7 @@ def test_a_snapshot_is_a_backup(node, tmp_path):
             assert [(kv.key, kv.value) for kv in client.Range(key=b"saved/", range_end=b"saved0").kvs] == sorted(pairs)
 
 
-def test_a_snapshot_of_etcd_is_named_as_such(node, tmp_path):
+def test_restore_refuses_a_snapshot_of_etcd_and_suggests_import(node, tmp_path):
     with Etcd(tmp_path / "etcd") as etcd:
         Etcdctl(etcd.etcd_address)("snapshot", "save", str(tmp_path / "etcd.db"))
     refused = troupe(node, "restore", tmp_path / "etcd.db")

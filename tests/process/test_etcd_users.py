@@ -105,7 +105,7 @@ def close(ctl):
     ctl("auth", "enable")
 
 
-def test_etcdctl_is_told_the_same_as_by_etcd(tmp_path):
+def test_etcdctl_user_role_and_auth_commands_answer_as_with_etcd(tmp_path):
     with started(tmp_path, settings=ALLOW_DISABLE) as cluster, Etcd(tmp_path / "etcd", "--bcrypt-cost=4") as etcd:
         for number, line in enumerate(SCRIPT.strip().splitlines()):
             assert told(cluster.nodes[number % 3].etcd_address, line) == told(etcd.etcd_address, line), line
@@ -124,7 +124,7 @@ def test_access_control_stays_on_by_default_and_after_a_restart(tmp_path):
         assert node.request("GET", "/v1/kv/a").status == 401
 
 
-def test_a_new_password_ends_the_old_one_and_makes_no_user(tmp_path):
+def test_user_passwd_invalidates_the_old_password_and_creates_no_user(tmp_path):
     with started(tmp_path, size=1) as cluster:
         address = cluster.nodes[0].etcd_address
         change = "user passwd {} --interactive=false"
@@ -145,7 +145,7 @@ def test_a_script_for_etcd_cannot_grant_the_role_admin_by_mistake(tmp_path):
         assert ask(cluster.nodes[0], None, "GET /v1/users", status=200)["users"][0]["roles"] == []
 
 
-def test_a_role_root_of_the_cluster_is_an_ordinary_one(tmp_path):
+def test_a_role_named_root_that_was_created_over_http_is_no_administrator(tmp_path):
     with started(tmp_path, size=1) as cluster:
         node, ctl = cluster.nodes[0], Etcdctl(cluster.nodes[0].etcd_address)
         ask(node, None, "PUT /v1/roles/root", {"read": ["a"]}, 200)
@@ -157,7 +157,7 @@ def test_a_role_root_of_the_cluster_is_an_ordinary_one(tmp_path):
         ctl("auth", "enable")
 
 
-def test_ranges_are_the_same_in_all_interfaces(tmp_path):
+def test_the_ranges_of_a_role_are_the_same_in_all_interfaces(tmp_path):
     with started(tmp_path, size=1) as cluster:
         node, cli = cluster.nodes[0], Cli(peers(cluster))
         ranges = {"read_ranges": [{"start": "a", "end": "n"}, {"start": "x", "end": ""}],

@@ -61,7 +61,7 @@ def test_a_quiet_watch_reports_the_revision_of_the_store(client, writer):
         assert stream.messages[-1].header.revision == revision
 
 
-def test_progress_is_notified_unasked_only_to_those_who_want_it(client):
+def test_periodic_progress_goes_only_to_watches_with_progress_notify(client):
     with client.watch(key=b"quiet") as stream:
         assert stream.send(create_request={"key": b"quiet", "progress_notify": True}).next().watch_id == 1
         revision = client.Put(key=b"loud").header.revision
@@ -149,7 +149,7 @@ def test_an_idle_cluster_keeps_the_deletions_of_its_newest_revision(make_cluster
             assert revisions(stream.events(1))[0] == newest
 
 
-def test_without_a_port_for_etcd_a_deleted_value_leaves_an_idle_cluster(make_cluster):
+def test_without_an_etcd_port_an_idle_cluster_compacts_a_deleted_value(make_cluster):
     node = make_cluster(size=1, settings={"storage": {"history_keep_time": "1s"}}).start().nodes[0]
     written = node.request("PUT", "/v1/kv/secret", b"value").json()["revision"]
     node.request("DELETE", "/v1/kv/secret")
@@ -181,7 +181,7 @@ def test_a_revision_is_one_message_unless_fragments_are_allowed(client):
         assert [one.fragment for one in parts.messages[1:]] == [True] * (len(parts.messages) - 2) + [False]
 
 
-def test_many_watches_on_a_stream_begin_and_end_one_by_one(client):
+def test_watches_on_one_stream_are_created_and_cancelled_independently(client):
     with client.stream("Watch") as stream:
         for number in range(500):
             stream.send(create_request={"key": b"many/%d" % (number % 2)})
@@ -257,7 +257,7 @@ def test_watches_and_leases_go_on_when_the_leader_is_killed(cluster, client):
     leader.start().wait_ready()
 
 
-def test_without_a_leader_those_who_need_one_are_told_so(cluster, client):
+def test_without_a_leader_calls_and_streams_that_require_one_fail(cluster, client):
     revision = client.Put(key=b"alone", value=b"stale").header.revision
     others = [node for node in cluster.nodes if node.etcd_address != client.address]
     with (GrpcClient(client.address, HAS_LEADER) as strict, strict.watch(key=b"alone") as ended,
@@ -282,7 +282,7 @@ def test_without_a_leader_those_who_need_one_are_told_so(cluster, client):
         wait_until(lambda: write_if_possible(strict), TIMEOUT, "calls that need a leader work again")
 
 
-def test_a_node_that_stops_sends_its_watchers_elsewhere(cluster, client):
+def test_a_stopping_node_ends_watches_as_unavailable_without_cancelling_them(cluster, client):
     node, = (one for one in cluster.nodes if one.etcd_address == client.address)
     with client.watch(key=b"quiet") as stream:
         assert node.terminate() == 0

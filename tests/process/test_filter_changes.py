@@ -42,7 +42,7 @@ def test_a_cursor_continues_after_the_timeout_on_any_node(cluster, db):
     assert [value for _, value in db.scan("p/")] == [{"odd": False}] * 1200
 
 
-def test_a_patch_keeps_expiry_vectors_and_what_is_no_object(cluster, db):
+def test_a_patch_by_filter_keeps_expiry_and_vectors_and_skips_non_objects(cluster, db):
     lease = db.grant_lease(600)
     items = [{"key": "p/x1", "value": {}, "ttl": "1h", "vector": [0, 1]}, {"key": "p/x2", "value": {}, "lease": lease},
              {"key": "p/x3", "value": "42"}, {"key": "p/x4", "value": [1]}]
@@ -55,14 +55,14 @@ def test_a_patch_keeps_expiry_vectors_and_what_is_no_object(cluster, db):
     assert (after[0]["ttl_ms"] > 0, after[0]["vector"], after[1]["lease"]) == (True, [0, 1], lease)
 
 
-def test_now_is_the_time_of_the_node(db):
+def test_filters_compare_dates_relative_to_now(db):
     for days in (1, 30):
         db.set(f"p/t{days}", {"at": time.strftime("%Y-%m-%d", time.gmtime(time.time() - days * 86400))})
     assert [found.total for found in db.search_many([{"filter": "at<now-7d"}] * 2)] == [1, 1]
     assert (db.delete_where("at<now-7d", prefix="p/").changed, db.get("p/t30")) == (1, None)
 
 
-def test_a_failure_says_how_far_it_came(cluster, db):
+def test_a_failed_patch_by_filter_reports_how_many_keys_it_changed(cluster, db):
     db.set("p/z", {"odd": True, "text": "x" * 999})
     with pytest.raises(OutcomeUnknown, match="size limit") as stopped:
         db.patch_where("odd=true", {"seen": True}, prefix="p/")
@@ -98,7 +98,7 @@ def test_a_wrong_request_changes_nothing(cluster, db):
     assert db.revision() == before
 
 
-def test_the_command_line(cluster, db):
+def test_the_command_line_patches_and_deletes_by_filter(cluster, db):
     cli = Cli(peers(cluster))
     patch = json.dumps({"note": "x" * 800}).encode()  # so that bytes end the batches
     assert cli.ok("patch", "--collection", "p", "--filter", "odd=true", stdin=patch) == b"1200 matched, 1200 patched\n"
@@ -110,7 +110,7 @@ def test_the_command_line(cluster, db):
     cli.refused(*delete, "odd=true", code=NO)
 
 
-def test_a_strict_change_takes_a_long_list_and_no_words(db):
+def test_a_strict_filter_accepts_a_long_list_and_refuses_word_matches(db):
     db.bulk_set({"p/n1": {"n": 1}, "p/n2": {"n": -1}})
     listed = db.delete_where(f"n IN {list(range(10_000))}", collection="p", strict=True, dry_run=True)
     assert listed.first_keys == ("p/n1",)

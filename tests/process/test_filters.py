@@ -54,12 +54,12 @@ def keys(answer):
     (["--filter", '["price<15", ["colour=red", "colour=blue"]]'], ["p/1"]),
     (["*"], ALL),
 ])
-def test_the_command_line(cluster, arguments, expected):
+def test_the_command_line_filters_and_sorts_hits(cluster, arguments, expected):
     shown = Cli(peers(cluster)).ok("search", *arguments).decode()
     assert [line.split()[1] for line in shown.splitlines()[:-1]] == expected
 
 
-def test_the_command_line_warns_and_refuses(cluster):
+def test_the_command_line_warns_of_a_misspelt_field_and_refuses_invalid_syntax(cluster):
     cli = Cli(peers(cluster))
     assert cli.refused("search", "--filter", "color=red", code=NO) == f"troupe: warning: {MISSPELT}\n"
     assert "name:begin*" in cli.refused("search", "--filter", "name LIKE 'S%'", code=INVALID)
@@ -75,7 +75,7 @@ def test_the_command_line_warns_and_refuses(cluster):
     ({"q": "ruoter", "typos": 0}, []),
     ({"q": "colour LIKE 'x || !("}, []),
 ])
-def test_http(cluster, send, search, expected):
+def test_http_searches_filter_and_sort_hits(cluster, send, search, expected):
     answer = send(cluster, search)
     assert keys(answer) == expected and "warnings" not in answer.json()
 
@@ -87,13 +87,13 @@ def test_a_body_may_have_arrays_and_booleans(cluster):
         assert post(cluster, {"q": "a", **wrong}).status == 400
 
 
-def test_cursors_follow_several_keys_and_the_first_page_warns(cluster):
+def test_cursors_keep_several_sort_keys_and_the_first_page_has_the_warnings(cluster):
     page = get(cluster, {"filter": "-color=red", "sort": "@score,price:desc", "paged": "true", "limit": 2})
     assert keys(page) == ["p/2", "p/3"] and page.json()["warnings"] == [MISSPELT]
     assert keys(get(cluster, {"cursor": page.json()["cursor"]})) == ["p/1"]
 
 
-def test_a_watch_has_the_same_filters(cluster):
+def test_a_watch_takes_the_same_filters_as_a_search(cluster):
     def watch(text):
         parameters = {"prefix": "p/", "from_revision": 1, "wait": "1s", "filter": text}
         return cluster.nodes[0].request("GET", "/v1/watch?" + urlencode(parameters))
@@ -103,7 +103,7 @@ def test_a_watch_has_the_same_filters(cluster):
     assert watch("name LIKE 'S%'").status == 400
 
 
-def test_the_python_client(cluster):
+def test_the_python_client_filters_sorts_and_returns_warnings(cluster):
     with DatabaseClient(nodes=cluster.addresses, timeout=20) as db:
         found = db.search(filter="price IN [5, 20]", sort=["price:desc", "name"])
         assert [hit.key for hit in found] == ["p/2", "p/1"] and found.warnings == ()

@@ -60,7 +60,7 @@ def test_a_vector_is_refused_while_only_a_follower_is_configured_for_it(make_clu
     assert "does not accept vectors" in refused["detail"]
 
 
-def test_the_server_of_a_checkout_names_the_lines_that_turn_on_the_fetched_model(make_cluster):
+def test_a_node_without_a_model_prints_the_settings_that_enable_the_fetched_one(make_cluster):
     cluster = make_cluster(size=1).start()
     (node,), cli = cluster.nodes, Cli(peers(cluster), "--timeout", "50s")
     cli.ok("put", "helmet", "Protects your head when you fall off a bicycle")

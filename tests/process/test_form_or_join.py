@@ -85,7 +85,7 @@ def test_a_node_that_lost_its_disk_waits_until_it_is_replaced(cluster, number):
     cluster.write("with its vote", b"x")
 
 
-def test_it_waits_again_after_a_restart_and_after_another_loss(cluster):
+def test_a_node_waits_for_replacement_again_after_a_restart_or_another_lost_disk(cluster):
     lost = cluster.nodes[0]
     lose_disks(lost)
     wait_for_line(lost.start(), "troupe member replace n1")
@@ -155,7 +155,7 @@ def test_the_directory_of_a_removed_member_is_still_refused(cluster):
 @pytest.mark.parametrize("flags, said", [
     (["--join", "--node-id", "0", "--peers", "http://127.0.0.1:8001"], "cannot be given together with --join"),
     ([], "needs the addresses of the other nodes")])
-def test_the_flag_is_refused_where_it_can_have_no_effect(tmp_path, flags, said):
+def test_form_or_join_is_refused_where_it_can_have_no_effect(tmp_path, flags, said):
     done = subprocess.run([program("trouped"), FLAG, "--check-config", *flags], cwd=tmp_path,
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60)
     assert done.returncode == 2 and FLAG in done.stderr and said in done.stderr, done

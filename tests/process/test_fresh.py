@@ -28,7 +28,7 @@ ISOLATE = "import sys; from lib.package import debian; debian.isolated(sys.argv[
     ("tests", {}, True),
     ("tests", {"tests/run": "exit 1"}, False),
 ])
-def test_every_command_of_the_readme_counts(tmp_path, part, changed, succeeds):
+def test_the_readme_check_fails_if_any_command_fails(tmp_path, part, changed, succeeds):
     for name, text in {**WORKING, **changed}.items():
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")

@@ -40,7 +40,7 @@ def frames(data):
 
 @pytest.mark.parametrize("case", ["many_streams", "deadline", "large_messages",
                                   "reader_that_stops", "pings", "compression"])
-def test_grpc_js(node, case):
+def test_the_grpc_js_client_passes_a_transport_case(node, case):
     command = ["node", CHECKOUT / "tests" / "etcd3" / "transport.mjs", case, node.etcd_address, node.address]
     done = subprocess.run(command, capture_output=True, text=True, timeout=90, check=False)
     assert (done.returncode, done.stdout) == (0, "passed\n"), done.stderr
@@ -60,7 +60,7 @@ def test_a_malformed_frame_closes_its_connection_only(node):
         assert len(stream.events(1)) == 1
 
 
-def test_a_client_that_never_begins_is_cut_off(node):
+def test_a_connection_with_an_incomplete_preface_times_out(node):
     before = node.metrics()["troupe_grpc_connections_timed_out_total"]
     assert answer_to(node, PREFACE[:10]) == b""
     assert node.metrics()["troupe_grpc_connections_timed_out_total"] == before + 1
@@ -80,7 +80,7 @@ def test_calls_are_counted_by_route(node):
                20, "nothing is left")
 
 
-def test_the_limit_of_connections_is_shared_and_told(tmp_path):
+def test_grpc_shares_the_connection_limit_with_http_and_names_it_in_goaway(tmp_path):
     with Cluster(tmp_path, size=1, settings={"limits": {"connections": 1}}, etcd=True) as cluster:
         node = cluster.start().nodes[0]
         with socket.create_connection(("127.0.0.1", node.http_port)):

@@ -20,7 +20,7 @@ def has_first_revision(node):
 
 
 @pytest.mark.parametrize("automatic", [False, True])
-def test_history_uses_free_quota_only_on_request_and_yields_it(tmp_path, automatic):
+def test_history_uses_free_quota_only_with_auto_and_is_cut_when_data_grows(tmp_path, automatic):
     settings = {"limits": {"memory_quota_bytes": "64MiB"},
                 "storage": {"history_keep_time": "15m", **({"history_keep_bytes": "auto"} if automatic else {})}}
     with Cluster(tmp_path, size=1, settings=settings) as cluster:

@@ -61,7 +61,7 @@ def test_a_file_becomes_a_collection(node):
     assert "begin with" in post(node, "collection=films&prefix=other/", FILMS, 400)["detail"]
 
 
-def test_chunks_and_dumps(node):
+def test_a_dump_is_imported_from_a_chunked_body(node):
     post(node, "prefix=d/", iter([b'{"key":"a","val', b'ue":"x"}\n']))
     assert stored(node) == {"d/a": "x"}
 
@@ -81,7 +81,7 @@ def test_a_mistake_writes_nothing_and_suggests_parameters(node):
     assert stored(node) == {}
 
 
-def test_questions_have_choices_that_answer_them(node):
+def test_an_ambiguous_file_gets_questions_whose_choices_complete_the_import(node):
     archive = io.BytesIO()
     with zipfile.ZipFile(archive, "w") as files:
         files.writestr("a.csv", ",Seen,\nshow_id,from,to\ns1,03/04/2024,05/06/2024\n")
@@ -96,7 +96,7 @@ def test_questions_have_choices_that_answer_them(node):
     assert preview["suggestions"][0]["value"] == preview["unique_fields"][0] == "show_id"
 
 
-def test_permissions(cluster, node):
+def test_an_import_needs_permission_for_its_keys_and_its_collection(cluster, node):
     writer = as_user(cluster, write=["w/"], write_ranges=[{"start": "r/1", "end": "r/2"}])
     assert post(node, "prefix=w/", FILMS, **writer)["written"] == 2
     assert '"r/2"' in post(node, "prefix=r/", FILMS, 403, **writer)["detail"]
@@ -109,7 +109,7 @@ def test_permissions(cluster, node):
     assert manage(cluster, "GET /v1/collections/w")["language"] == "german"
 
 
-def test_the_header_decides_whether_the_body_is_read(cluster, node):
+def test_an_unauthorised_or_oversized_import_is_refused_before_its_body_is_read(cluster, node):
     reader = new_user(cluster, read=[""])["token"]
     for token, length, status in (("wrong", MIB, "401"), (reader, MIB, "403"), (cluster.token, 128 * MIB + 1, "413")):
         connection, line = send_header(node, "", length, token)
@@ -123,7 +123,7 @@ def test_the_header_decides_whether_the_body_is_read(cluster, node):
     wait_until(lambda: node.request("POST", "/v1/import", FILMS).status == 200, 20, "the memory is free again")
 
 
-def test_a_retry_with_the_same_key_writes_nothing_again(node):
+def test_a_retry_with_the_same_idempotency_key_writes_nothing_again(node):
     rows = b"v,w\n" + b"x,1\n" * 10_001
     key = {"Idempotency-Key": "k" * 255}
     revision = post(node, "", rows, **key)["revision"]
@@ -133,7 +133,7 @@ def test_a_retry_with_the_same_key_writes_nothing_again(node):
     post(node, "", rows + b"y,2\n", 422, **key)
 
 
-def test_a_body_may_be_larger_than_others_and_a_full_cluster_says_how_far_it_came(make_cluster):
+def test_a_large_import_that_fills_the_memory_reports_how_many_items_it_wrote(make_cluster):
     settings = {"limits": {"memory_quota_bytes": "4MiB"}}
     node = make_cluster(size=1, settings=settings).start().nodes[0]
     stopped = post(node, "", b"v,w\n" + (b"x" * 10_000 + b",1\n") * 2_600, 500)
@@ -155,6 +155,6 @@ def test_columns_name_the_fields_of_a_table_without_a_header(node):
     ("encoding=windows-1250", "id,title\n7,Łódź\n".encode("cp1250"), "text/csv", "7"),
     ("", "id,title\n7,Łódź\n".encode("cp1250"), 'text/csv; header=present; Charset="Windows-1250"', "7"),
 ])
-def test_parameters_describe_the_file(node, query, body, content_type, key):
+def test_parameters_and_content_type_determine_how_the_file_is_parsed(node, query, body, content_type, key):
     preview = post(node, f"dry_run=true&{query}", body, **{"Content-Type": content_type})
     assert preview["first"] == [{"key": key, "value": {"id": 7, "title": "Łódź"}}]

@@ -34,7 +34,7 @@ def listens(host):
         return probe.connect_ex((host, 8000)) == 0
 
 
-def test_flags_keep_the_store_and_open_only_a_closed_node(run, tmp_path):
+def test_the_image_keeps_its_data_directory_and_listens_publicly_only_with_access_control(run, tmp_path):
     image = {"TROUPE_IMAGE_DATA_DIR": str(tmp_path / "node")}
     token = "0123456789abcdef" * 4
     (tmp_path / "token").write_text(token)
@@ -50,7 +50,7 @@ def test_flags_keep_the_store_and_open_only_a_closed_node(run, tmp_path):
         assert node.log().count("second store") == 1 and f"--data-dir {tmp_path / other} " in node.log()
 
 
-def test_health_probes_one_node(run, tmp_path):
+def test_the_health_command_reports_the_state_of_a_single_node(run, tmp_path):
     cli = Cli(["127.0.0.1:7000"])
     cli.refused("--timeout=100ms", "health", code=UNAVAILABLE)
     cli.refused("health", "--container", code=NO)
@@ -75,7 +75,7 @@ def test_a_default_node_also_listens_on_ipv6_if_it_can(run):
     subprocess.run(["curl", "--fail", "--noproxy", "*", "http://[::1]:8000/v1/cluster"], check=True, timeout=30)
 
 
-def test_a_name_that_is_loopback_only_here_is_reported(run, tmp_path):
+def test_a_peer_host_that_resolves_to_loopback_is_reported(run, tmp_path):
     (tmp_path / "hosts").write_text("127.0.1.1 db1\n192.0.2.2 db2\n")
     files = tls(certificates(tmp_path / "tls", "a=db1"))
     (tmp_path / "c.toml").write_text("[tls]\n" + "".join(f'{name} = "{path}"\n' for name, path in files.items()))

@@ -11,7 +11,7 @@ from support.programs import CHECKOUT, MODEL_DIR, program
 from test_start_lines import wait_ready
 
 
-def test_a_new_container_gets_the_better_model(tmp_path):
+def test_a_new_container_started_as_in_the_manual_uses_minilm(tmp_path):
     def find_and_relocate(pattern, file):
         (found,) = re.findall(pattern, (CHECKOUT / file).read_text().replace("\\\n", " "))
         return re.sub("/usr/share/troupe|/var/lib/troupe", str(tmp_path), found)

@@ -75,7 +75,7 @@ def test_a_sync_writes_only_the_difference(node, load):
     assert (load(file, prefix="p/", sync=True)["written"], revision(node)) == (0, before)
 
 
-def test_what_a_sync_needs(cluster, node, load):
+def test_a_sync_needs_a_prefix_stable_keys_and_permission_to_read_and_write(cluster, node, load):
     before = revision(node)
     for options, why in (({"sync": True}, "prefix"), ({"max_deletes": 1}, "sync"),
                          ({"sync": True, "prefix": "p/", "row_numbers": True}, "row.numbers")):
@@ -102,7 +102,7 @@ def test_a_repeated_sync_leaves_later_writes_alone(node):
     assert (sync([1, 2]).json()["sync"]["kept"], sync([1]).status, revision(node)) == (2, 422, before)
 
 
-def test_a_suggested_point_is_found_by_place(cluster, node, load):
+def test_a_suggested_point_column_is_found_by_geo_search(cluster, node, load):
     file = b'id,lat,lng,door\n1,52.52,13.405,"52.52,13.405"\n2,48.14,11.58,\n'
     node.request("DELETE", "/v1/collections/c")
     suggested = {one["name"]: one["value"] for one in load(file, dry_run=True)["suggestions"]}
@@ -117,7 +117,7 @@ def test_a_suggested_point_is_found_by_place(cluster, node, load):
         wait_until(lambda: node.request("GET", search).json().get("total") == 1, 20, "the index has the points")
 
 
-def test_a_sync_reads_a_column_as_it_is_stored(node, load):
+def test_a_sync_keeps_the_stored_type_of_a_column(node, load):
     load(b"id,zip\n1,10115\n2,01067\n", prefix="p/", sync=True)
     assert load(b"id,zip\n1,10115\n", prefix="p/", sync=True)["written"] == 0
 
@@ -133,7 +133,7 @@ def test_a_sync_empties_another_collection_only_with_the_exact_limit(cluster, lo
     assert manage(cluster, "GET /v1/kv?prefix=shop-")["items"] == []
 
 
-def test_row_numbers_that_replace_keys_are_counted_for_a_user_who_may_read_them(cluster, load):
+def test_row_numbers_that_overwrite_keys_warn_a_user_who_may_read_them(cluster, load):
     assert load(b"day,sum\nmon,1\ntue,2\n", prefix="p/")["warnings"] == []
     february = b"day,sum\nwed,3\nthu,4\nfri,5\n"
     second = load(february, prefix="p/")

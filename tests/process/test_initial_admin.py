@@ -75,7 +75,7 @@ def test_an_unusable_file_is_refused(make_cluster, content, reason, only_check):
      ("a phrase of words, " + "~" * 236, " {} \n\n", "ascii")],
     ids=["bare", "windows", "powershell", "longest"],
 )
-def test_the_file_works_for_node_and_clients_as_it_was_saved(make_cluster, token, line, encoding):
+def test_node_and_clients_read_the_token_file_in_any_encoding(make_cluster, token, line, encoding):
     cluster = make_cluster(size=1)
     node = cluster.nodes[0]
     file = give(node, line.format(token).encode(encoding))
@@ -126,7 +126,7 @@ def test_only_the_probes_are_served_until_the_administrator_exists(make_cluster,
         assert TOKEN not in node.log_path.read_text()
 
 
-def test_of_different_files_one_wins(make_cluster):
+def test_only_one_token_is_valid_if_the_nodes_have_different_files(make_cluster):
     cluster = make_cluster()
     for node in cluster.nodes:
         give(node, (TOKEN + node.id).encode())
@@ -151,7 +151,7 @@ def test_a_restart_does_not_revive_a_revoked_token(make_cluster):
     assert len(manage(cluster, "GET /v1/tokens")["tokens"]) == 1
 
 
-def test_an_open_cluster_gets_a_warning_from_the_other_flag_and_is_closed_by_this_one(make_cluster):
+def test_the_initial_token_closes_an_open_cluster_where_admin_token_file_only_warns(make_cluster):
     cluster = make_cluster(size=1)
     node = cluster.nodes[0]
     file = give(node, TOKEN.encode())
@@ -168,7 +168,7 @@ def test_an_open_cluster_gets_a_warning_from_the_other_flag_and_is_closed_by_thi
     assert ask(node, TOKEN, "GET /v1/kv/k").body == b"1"
 
 
-def test_a_dash_is_no_file_for_a_new_token(make_cluster):
+def test_admin_token_file_refuses_a_dash_as_its_file(make_cluster):
     node = make_cluster(size=1).nodes[0]
     node.extra = ["--admin-token-file", "-"]
     assert node.start().process.wait(20) == 2 and "name a file" in node.process.log()

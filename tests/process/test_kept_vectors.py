@@ -59,7 +59,7 @@ def test_a_patch_keeps_the_vector_of_a_client_or_brings_a_new_one(cluster, db):
     assert [(hit["key"], hit["value"]) for hit in found["hits"]] == [("a", {"stock": 4})]
 
 
-def test_a_put_keeps_it_if_it_asks(cluster, db):
+def test_a_put_keeps_the_client_vector_only_with_keep_vector(cluster, db):
     db.bulk_set({"a": 1}, vectors={"a": [0.1, -2, 3e-9]})
     for write in (
         lambda: db.set("a", 2, keep_vector=True),
@@ -103,11 +103,11 @@ def test_a_read_with_vectors_is_never_answered_from_a_cache(cluster, db):
      "keeps the vector by itself"),
     ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": [1]}}]}, "has 1 numbers"),
 ])
-def test_mistakes_are_named(cluster, line, body, cause):
+def test_invalid_vector_options_are_refused_with_the_cause(cluster, line, body, cause):
     assert cause in ask(cluster.nodes[0], None, line, body, 400)["detail"]
 
 
-def test_a_dump_carries_vectors_and_says_which_are_gone(cluster, db):
+def test_a_dump_includes_vectors_and_marks_the_superseded_ones(cluster, db):
     cli = Cli(peers(cluster))
     revision = db.bulk_set({"a": {"n": 1}, "b": b"\xff", "c": "none"}, vectors={"a": [0.1, 0.2, 1e16], "b": [1, 0, 0]})
     before = [(item.key, item.value, item.vector) for item in db.scan(vectors=True)]
@@ -127,7 +127,7 @@ def test_a_dump_carries_vectors_and_says_which_are_gone(cluster, db):
         assert code == 0 and '3 lines have "vector_superseded"' in err, command
 
 
-def test_a_writer_without_read_permission_learns_nothing(make_cluster):
+def test_a_write_only_user_learns_neither_vectors_nor_whether_a_key_existed(make_cluster):
     cluster = prepared(start_with_access_control(make_cluster(size=1, settings=CLIENT)))
     node, token = cluster.nodes[0], new_user(cluster, write=[""])["token"]
     assert "created" not in ask(node, token, "PUT /v1/kv/a?vector=keep", 1, 200)
@@ -158,7 +158,7 @@ def test_an_endpoint_is_not_asked_again_for_the_same_text(make_cluster, endpoint
         assert "does not accept vectors" in refusal
 
 
-def test_the_passages_of_a_long_text_move_to_a_cluster_that_takes_vectors(make_cluster, endpoint, cluster, db):
+def test_passage_vectors_are_copied_by_a_dump(make_cluster, endpoint, cluster, db):
     source = prepared(make_cluster(size=1, settings=endpoint.settings()).start())
     with DatabaseClient(nodes=source.addresses, timeout=20) as other:
         other.set("long", "a cab. " * 2000 + "bb. " * 2000, embed=True)

@@ -1,7 +1,7 @@
 """GET /v1/kv?contains=: keys by a part of their name."""
 
 
-def test_each_request_reads_one_page_and_the_cursor_goes_on(make_cluster):
+def test_contains_scans_one_page_for_each_request_and_returns_a_cursor(make_cluster):
     node = make_cluster(size=1, settings={"limits": {"range_items": 10}}).start().nodes[0]
     keys = [f"k/{number:02}/" + ("Lamp" if number in (0, 1, 2, 33) else "desk") for number in range(40)]
     for key in keys + ["other/lamp"]:

@@ -40,7 +40,7 @@ def sent_to(endpoint, cluster):
 
 
 @pytest.mark.parametrize("protection", [{"index": False}, {"embed": False}, {"embed": ["title"]}, {"model": "far"}])
-def test_a_restore_keeps_a_protection_and_names_what_it_changes(cluster, cli, endpoints, tmp_path, protection):
+def test_a_restore_exposes_no_protected_value_and_reports_settings(cluster, cli, endpoints, tmp_path, protection):
     manage(cluster, "PUT /v1/collections/hr", {"language": "german"})
     cli.ok("put", "hr/1", "a")
     assert cli("backup", tmp_path / "backup")[0] == OK
@@ -53,7 +53,7 @@ def test_a_restore_keeps_a_protection_and_names_what_it_changes(cluster, cli, en
 
 
 @pytest.mark.parametrize("flag", ["--replace", "--missing-only"])
-def test_a_restore_is_refused_if_a_protecting_collection_has_moved(cluster, cli, endpoints, tmp_path, flag):
+def test_a_restore_is_refused_if_a_no_embed_collection_has_a_new_prefix(cluster, cli, endpoints, tmp_path, flag):
     cli.ok("collection", "put", "hr", "--no-embed")
     cli.ok("put", "hr/1", "a secret")
     assert cli("backup", tmp_path / "backup")[0] == OK
@@ -65,7 +65,7 @@ def test_a_restore_is_refused_if_a_protecting_collection_has_moved(cluster, cli,
     assert code != OK and "collection hr" in said
 
 
-def test_an_omitted_prefix_moves_only_a_collection_that_protects_nothing(cluster, cli):
+def test_omitting_the_prefix_cannot_move_a_no_embed_collection_off_its_keys(cluster, cli):
     cli.ok("collection", "put", "notes", "--no-embed", "--prefix", "private/")
     cli.ok("put", "private/1", "a secret")
     assert '"private/"' in cli.refused("collection", "put", "notes", "--no-embed", code=INVALID)
@@ -103,7 +103,7 @@ def test_a_watch_matches_the_words_that_a_search_does(cluster, cli):
         assert [one["key"] for one in seen["events"][0]["changes"]] == [hit["key"] for hit in hits] == ["de/1", "en/2"]
 
 
-def test_a_query_goes_to_the_model_of_the_only_collection_while_that_is_empty(cluster, cli, endpoints):
+def test_a_query_uses_the_model_of_the_only_readable_collection_even_if_empty(cluster, cli, endpoints):
     manage(cluster, "PUT /v1/collections/mine", {"model": "far"})
     token = new_user(cluster, read=["mine/"])["token"]
     ask(cluster.nodes[0], token, "GET /v1/search?mode=semantic&q=cabbage", status=200)

@@ -87,16 +87,16 @@ def wrong_rows(text):
     return wrong
 
 
-def test_constants_are_those_of_the_code():
+def test_documented_limits_equal_the_constants_in_the_code():
     assert wrong_rows(pages()) == {}
 
 
-def test_a_wrong_number_is_found():
+def test_control_a_wrong_number_in_the_pages_is_detected():
     text = re.sub(r"(?m)^\| leases \| [\d,]+", "| leases | 7", pages())
     assert wrong_rows(text) == {"leases": [constant("leases_max")]}
 
 
-def test_defaults_are_those_of_the_configuration():
+def test_documented_defaults_equal_those_of_the_configuration_reference():
     """test_reference_tables.py holds docs/reference/configuration.md against the parser."""
     settings = re.findall(rf"`(\w+)` ({QUANTITY})", pages())
     assert settings

@@ -22,12 +22,12 @@ def complaints(root, name, text):
     ("bench/a", "#!/usr/bin/python3\ndef f(x):\n    return x\n", "no-untyped-def",
      "#!/usr/bin/python3\ndef f(x: int) -> int:\n    return x\n"),
 ])
-def test_scripts(tmp_path, name, faulty, said, clean):
+def test_script_linters_report_a_faulty_file_and_accept_a_clean_one(tmp_path, name, faulty, said, clean):
     assert said in complaints(tmp_path, name, faulty)
     assert complaints(tmp_path, name, clean) == ""
 
 
-def test_typescript(tmp_path):
+def test_eslint_and_tsc_report_a_faulty_typescript_file(tmp_path):
     """A clean run is that of tests/lint on the tree itself."""
     (tmp_path / "tsconfig.json").write_text('{"compilerOptions": {"lib": ["es5"], "types": []}}')
     said = complaints(tmp_path, "src/a.ts", "export function f(x) {\n  const unused = x;\n}\n")
@@ -40,7 +40,7 @@ def test_typescript(tmp_path):
     ("int main() { int* p = nullptr; return *p; }\n", "clang-analyzer-core.NullDereference"),
     ("int f() { int* p = nullptr; return *p; }\n", "clang-analyzer-core.NullDereference"),
 ])
-def test_cpp_in_a_merged_unit(tmp_path, faulty, said):
+def test_clang_tidy_reports_faults_in_new_files_but_not_in_exempt_headers(tmp_path, faulty, said):
     (tmp_path / ".clang-tidy").write_bytes((files.EXEMPT.parents[2] / ".clang-tidy").read_bytes())
     (tmp_path / "exempt.hpp").write_text("inline int* old() { return 0; }\n")
 

@@ -21,7 +21,7 @@ def test_a_directory_is_listed_over_several_pages(client):
     assert next(iter(client.list_directory())) == Directory("a/", 7)
 
 
-def test_what_does_not_go_with_a_delimiter_is_refused(cluster):
+def test_options_that_conflict_with_a_delimiter_are_refused(cluster):
     node = cluster.nodes[0]
     for key in ("x/1", "x/2"):
         cluster.write(key, "v")
@@ -59,7 +59,7 @@ def test_listings_need_permission(make_cluster):
         assert cluster.nodes[0].request("GET", f"/v1/{target}", headers=till).status == status, target
 
 
-def test_the_last_hour_has_requests_and_syncs(cluster):
+def test_recent_metrics_have_request_rates_and_sync_latencies(cluster):
     node = cluster.nodes[0]
 
     def busy_sample():

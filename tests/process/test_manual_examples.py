@@ -34,7 +34,7 @@ def test_the_examples_answer_as_shown(run, page):
     assert not found, "\n\n".join(found)
 
 
-def test_a_wrong_answer_a_hidden_failure_and_an_unexpected_answer_are_found(run):
+def test_control_wrong_output_hidden_failures_and_unexpected_output_are_detected(run):
     found = run("""<!-- setup: start_node -->
 ```console
 $ troupe put a 1
@@ -55,13 +55,13 @@ $ exit
     assert [text.split(":")[0] for text in found] == ["line 5", "line 7", "line 9", "line 15"]
 
 
-def test_files_and_programs_of_a_page_are_used(run):
+def test_the_runner_writes_the_files_of_a_page_and_runs_its_python_blocks(run):
     assert run('<!-- file: a.txt -->\n```text\n$HOME\n```\n```console\n$ wc -c <a.txt\n6\n```\n') == []
     assert "ZeroDivisionError" in run("```python\n1 / 0\n```\n")[0]
 
 
 @pytest.mark.parametrize("text", ["```\ntroupe status\n```", "```sh\nls\n```", "```console\nls\n```",
                                   "```console\n$ echo 'a\n```", "<!-- not run: slow -->\nText.\n```sh\nls\n```"])
-def test_no_block_is_passed_over_without_a_reason(text):
+def test_a_block_that_can_neither_run_nor_be_skipped_is_an_error(text):
     with pytest.raises(ValueError):
         page_examples.steps_of(text)

@@ -47,12 +47,12 @@ def play(case, cluster, stdio, token=None):
 
 
 @transports
-def test_every_tool(cluster, stdio):
+def test_every_tool_works_with_the_official_client(cluster, stdio):
     play("writer", cluster, stdio)
 
 
 @transports
-def test_a_token_has_its_permissions(guarded, stdio):
+def test_tools_are_limited_to_the_permissions_of_the_token(guarded, stdio):
     play("writer", guarded, stdio, new_user(guarded, read=["notes/"], write=["notes/"])["token"])
     reader = new_user(guarded, read=["open/"])
     play("reader", guarded, stdio, reader["token"])
@@ -62,7 +62,7 @@ def test_a_token_has_its_permissions(guarded, stdio):
     play("stranger", guarded, stdio, "wrong")
 
 
-def test_it_has_the_checks_and_metrics_of_the_port(cluster):
+def test_mcp_refuses_foreign_origins_and_hosts_and_counts_the_refusals(cluster):
     node, refused = cluster.nodes[0], 'troupe_http_requests_total{code="4xx",route="mcp"}'
     before = node.metrics()[refused]
     ask(node, None, "POST /mcp", LIST, 403, {"Origin": "https://other.example"})
@@ -70,7 +70,7 @@ def test_it_has_the_checks_and_metrics_of_the_port(cluster):
     assert node.metrics()[refused] == before + 2
 
 
-def test_a_search_by_meaning_among_vectors_of_clients_gets_a_remedy_that_a_tool_has(guarded):
+def test_a_semantic_search_in_a_collection_of_client_vectors_suggests_text_mode(guarded):
     manage(guarded, "PUT /v1/collections/photos", {"client_vectors": {"dimension": 2}}, None)
     search = {"name": "search", "arguments": {"collection": "photos", "query": "lake", "mode": "semantic"}}
     answer = manage(guarded, "POST /mcp", {**LIST, "method": "tools/call", "params": search})
@@ -100,7 +100,7 @@ def test_totals_and_facets_are_those_of_the_values_with_all_the_words(shop, mode
     assert shop(query="sleeping bag", sort="price", mode=mode)["hits"][0]["key"] == "Summer sleeping bag"
 
 
-def test_values_that_lack_a_word_are_found_and_said_to_be_so(shop):
+def test_partial_matches_are_returned_as_similar_or_with_a_warning(shop):
     assert shop(query="steel kettle")["similar"][0]["key"] == "Glass kettle"
     found = shop(query="something to water the flowers with")
     assert found["hits"][0]["key"] == "Garden hose" and found["total"] < 12
@@ -115,14 +115,14 @@ def test_values_that_lack_a_word_are_found_and_said_to_be_so(shop):
     assert "some of them" in shop(query="cheap kettle", sort="price")["warnings"][0]
 
 
-def test_the_settings(make_cluster):
+def test_tools_are_read_only_by_default_and_mcp_can_be_disabled(make_cluster):
     default, off = (make_cluster(size=1, settings=one).start().nodes[0] for one in ({}, {"mcp": {"enabled": False}}))
     tools = ask(default, None, "POST /mcp", LIST, 200)["result"]["tools"]
     assert [tool["annotations"]["readOnlyHint"] for tool in tools] == [True] * 4
     assert "[mcp]" in ask(off, None, "POST /mcp", LIST, 404)["detail"]
 
 
-def test_the_relay_sets_the_headers_of_the_current_revision_and_skips_a_node_that_is_down(cluster):
+def test_the_relay_sets_the_headers_of_the_protocol_version_and_skips_a_node_that_is_down(cluster):
     meta = {"io.modelcontextprotocol/protocolVersion": "2026-07-28", "io.modelcontextprotocol/clientCapabilities": {}}
     call = {**LIST, "method": "tools/call", "params": {"name": "collections", "_meta": meta}}
     urls = f"127.0.0.1:{free_port()},{cluster.nodes[0].url}"
@@ -131,7 +131,7 @@ def test_the_relay_sets_the_headers_of_the_current_revision_and_skips_a_node_tha
     assert (broken["error"]["code"], answered["result"]["structuredContent"]["collections"]) == (-32700, [])
 
 
-def test_the_relay_leaves_a_node_that_hangs(cluster):
+def test_the_relay_fails_over_from_a_node_that_hangs(cluster):
     with socket.create_server(("127.0.0.1", 0)) as silent:
         urls = f"127.0.0.1:{silent.getsockname()[1]},{cluster.nodes[0].url}"
         said = Cli(peers(cluster))("--timeout", "3s", "mcp", urls, stdin=f"{json.dumps(LIST)}\n".encode() * 2)[1]

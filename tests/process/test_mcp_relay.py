@@ -67,7 +67,7 @@ def fake_node(received):
         server.shutdown()
 
 
-def test_a_call_is_sent_once_and_the_next_goes_to_another_node():
+def test_a_broken_call_is_not_repeated_and_the_next_goes_to_another_node():
     received = queue.Queue()
     with fake_node(received) as first, fake_node(received) as second:
         answers = relayed([f"127.0.0.1:{first}", f"127.0.0.1:{second}"], *map(call, (1, "break", "proxy", 2)))

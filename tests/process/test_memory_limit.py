@@ -80,7 +80,7 @@ def wait_indexed(*nodes):
 
 
 @pytest.mark.quiet
-def test_mixed_data_at_full_speed_is_refused_in_time_also_after_deletes_and_restarts(tmp_path, bulks):
+def test_nodes_stay_within_their_limit_through_loading_deletes_and_restarts(tmp_path, bulks):
     with Cluster(tmp_path, settings=limited(256)) as cluster:
         cluster.start().wait_feature_level(12)
         leader = cluster.leader()
@@ -165,7 +165,7 @@ def test_large_requests_to_a_full_node_stay_within_its_limit(tmp_path):
         assert_within(128 * MIB, node)
 
 
-def test_a_full_node_takes_no_synonyms_but_lets_a_prefix_leave_the_index(tmp_path):
+def test_a_full_node_refuses_new_synonyms_but_lets_indexing_be_turned_off(tmp_path):
     with Cluster(tmp_path, size=1, settings=limited(128, memory_quota_bytes="1MiB")) as cluster:
         node = cluster.start().nodes[0]
         cluster.wait_feature_level(12)

@@ -43,7 +43,7 @@ def test_probes_need_no_certificate_and_metrics_need_a_token(make_cluster, tmp_p
     assert node.terminate() == 0
 
 
-def test_it_answers_when_clients_have_used_up_connections_and_requests(make_cluster):
+def test_the_monitoring_port_answers_when_the_http_port_is_at_its_limits(make_cluster):
     cluster = make_cluster(size=1, settings={"limits": {"connections": 4, "requests_in_flight": 4}})
     port = add_monitoring_port(cluster, free_port())
     node = cluster.start().nodes[0]
@@ -61,7 +61,7 @@ def test_it_answers_when_clients_have_used_up_connections_and_requests(make_clus
         assert [http_request(port, "GET", target).status for target in ("/healthz", "/readyz", "/metrics")] == [200] * 3
 
 
-def test_its_address_is_checked(make_cluster):
+def test_a_monitoring_address_that_is_duplicated_or_in_use_is_refused(make_cluster):
     def check(port_of):
         cluster = make_cluster()
         port = add_monitoring_port(cluster, port_of(cluster.nodes))

@@ -52,7 +52,7 @@ def test_threads_that_share_a_lock_object_enter_one_at_a_time(client):
     assert places(client, "lock/shared/") == []
 
 
-def test_the_holder_cannot_enter_again_and_others_wait_although_it_has_lost_the_lock(cluster):
+def test_a_lock_object_is_not_reentrant_and_excludes_other_threads_even_if_lost(cluster):
     with DatabaseClient(nodes=cluster.addresses) as db, ThreadPoolExecutor(1) as other:
         lock = db.lock("again", timeout=0.2)
         with lock:
@@ -66,7 +66,7 @@ def test_the_holder_cannot_enter_again_and_others_wait_although_it_has_lost_the_
 
 
 @pytest.mark.parametrize("loop_module", ["asyncio", "uvloop"])
-def test_tasks_that_share_a_lock_object_and_are_cancelled(cluster, loop_module):
+def test_cancelled_tasks_that_share_a_lock_object_do_not_block_the_others(cluster, loop_module):
     db = AsyncDatabaseClient(nodes=cluster.addresses)
     lock, order = db.lock("tasks"), []
 
@@ -99,7 +99,7 @@ def test_tasks_that_share_a_lock_object_and_are_cancelled(cluster, loop_module):
         loop.close()
 
 
-def test_a_lease_object_has_one_user(cluster):
+def test_a_lease_object_cannot_be_entered_twice_at_once(cluster):
     async def main():
         async with AsyncDatabaseClient(nodes=cluster.addresses) as db:
             lease = db.lease()
@@ -208,7 +208,7 @@ def test_a_release_during_an_outage_is_repeated(cluster, connect):
         wait_until(lambda: not places(db, "lock/repeated/"), 20, "the key is gone")
 
 
-def test_a_rate_limit_gives_its_counter_a_missing_ttl(client):
+def test_rate_limit_sets_a_ttl_on_a_counter_that_has_none(client):
     assert client.rate_limit("ada", 2, per="1h")
     for written in (0, 1):
         client.set("rate/ada", written)

@@ -58,7 +58,7 @@ def test_watches_and_scans_report_compacted(cluster, db, other):
     assert [event.key for event in db.watch("new/", from_revision=newest + 1, timeout=0)] == ["new/last"]
 
 
-def test_the_leases_of_the_new_cluster_are_left_alone(cluster, db, other):
+def test_old_locks_and_leases_do_not_affect_those_of_the_new_cluster(cluster, db, other):
     with db.lock("x", ttl=600) as lock, db.lease(600) as lease:
         number, (place,) = db.grant_lease(600), db.scan("lock/x/", items=True)
         wipe(cluster)
@@ -83,7 +83,7 @@ def test_the_leases_of_the_new_cluster_are_left_alone(cluster, db, other):
     assert dict(other.scan()) == {place.key: "new holder"}
 
 
-def test_the_number_of_a_lease_object_belongs_to_its_cluster(cluster, db, other, monkeypatch):
+def test_the_id_of_a_lease_object_is_valid_only_in_its_own_cluster(cluster, db, other, monkeypatch):
     reused = db.grant_lease(600)
     with db.lease(600) as old:
         wipe(cluster)
@@ -114,7 +114,7 @@ def test_a_transaction_takes_its_failure_branch_for_an_old_lock_but_not_for_an_o
                     assert db.delete("t/failure") and list(db.scan("t/")) == []
 
 
-def test_holders_lose_and_a_standby_goes_on(cluster, db, other, monkeypatch):
+def test_a_wipe_ends_held_elections_and_leases_and_elects_the_standby(cluster, db, other, monkeypatch):
     monkeypatch.setattr("troupe.leasing.Hold.pause", lambda *_: 0.1)  # renewals come often, and no TTL runs out
 
     def stand():

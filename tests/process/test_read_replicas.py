@@ -52,7 +52,7 @@ def test_a_replica_returns_with_its_old_directory_or_an_empty_one(make_pair):
     assert finds_a_new_write(replica.start(), "cherry") and replica.status()["keys"] == 3
 
 
-def test_the_leaders_file_must_allow_it(make_pair):
+def test_a_replica_joins_only_if_the_configuration_of_the_leader_allows_it(make_pair):
     voter, replica = make_pair({})
     replica.start("[read_replicas]\nallow = true\n")
     wait_until(lambda: "if its file has [read_replicas] allow" in replica.process.log(), 30, "the reason")
@@ -63,7 +63,7 @@ def test_the_leaders_file_must_allow_it(make_pair):
 
 
 @pytest.mark.usefixtures("values_in_memory")
-def test_a_replica_without_room_stops_and_writes_go_on(make_pair):
+def test_a_replica_that_runs_out_of_memory_stops_and_writes_go_on(make_pair):
     voter, replica = make_pair(SETTINGS)
     replica.start('[limits]\nmemory_limit_bytes = "96MiB"\nmemory_quota_bytes = "1MiB"\n').wait_ready(60)
     wait_until(lambda: replica.status()["memory"]["quota_bytes"] > 1 << 20, 30, "it shows the voter's quota")

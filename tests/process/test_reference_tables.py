@@ -20,7 +20,7 @@ def contents():
     return sources.contents()
 
 
-def test_the_pages_say_what_the_code_says(contents):
+def test_the_generated_tables_of_the_manual_are_up_to_date(contents):
     pages = regions.read_pages()
     differences = [line for path, text in regions.changed_pages(pages, contents).items()
                    for line in difflib.unified_diff(pages[path].splitlines(), text.splitlines(), path.name, n=0)]
@@ -35,7 +35,7 @@ def test_the_pages_say_what_the_code_says(contents):
     ("cli.md", "| `--if-absent` |", "| `--unless-there` |"),
     ("metrics.md", "| `troupe_raft_follower_lag_entries` | gauge", "| `troupe_raft_follower_lag_entries` | counter"),
 ])
-def test_a_wrong_row_is_found(contents, name, right, wrong):
+def test_control_a_wrong_row_is_detected(contents, name, right, wrong):
     pages, path = regions.read_pages(), REFERENCE / name
     pages |= regions.changed_pages(pages, contents)
     assert right in pages[path]
@@ -43,7 +43,7 @@ def test_a_wrong_row_is_found(contents, name, right, wrong):
     assert list(regions.changed_pages(pages, contents)) == [path]
 
 
-def test_columns_by_hand_stay_with_their_rows():
+def test_manually_written_columns_stay_with_their_rows():
     def page(*rows):
         return "\n".join(["<!-- generated: t; by hand: Notes -->", "", "| A | B | Notes |", "|---|---|---|", *rows,
                           "", "<!-- end -->"])
@@ -56,19 +56,19 @@ def test_columns_by_hand_stay_with_their_rows():
 
 
 @pytest.mark.parametrize("names", [[], ["t", "t"], ["t", "other"]])
-def test_each_table_stands_on_one_page(names):
+def test_a_table_that_is_not_included_exactly_once_is_an_error(names):
     page = "".join(f"<!-- generated: {name} -->\n<!-- end -->\n" for name in names)
     with pytest.raises(ValueError):
         regions.changed_pages({"p": page}, {"t": "text"})
 
 
-def test_a_metric_that_the_cluster_does_not_show_is_found():
+def test_control_a_metric_that_the_cluster_does_not_export_is_detected():
     some = {"troupe_keys", "troupe_grpc_connections", "troupe_tls_certificate_expiry_timestamp_seconds"}
     assert some <= set(metrics.missing_from({}))
 
 
 @pytest.mark.parametrize("command", ["troupe", "trouped", "troupe search", "troupe import", "troupe recover"])
-def test_no_option_is_lost_in_reading_the_help(command):
+def test_every_option_in_the_help_is_in_the_reference(command):
     lines = [line for its in commands.help_of(command).sections.values() for line in its]
     named = {found[1] for line in lines if (found := re.match(r"  (--[a-z-]+)", line))} - {"--version"}
     text = (REFERENCE / ("configuration.md" if command == "trouped" else "cli.md")).read_text()

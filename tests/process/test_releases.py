@@ -66,7 +66,7 @@ def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
 
 
 @pytest.mark.parametrize("words", sorted({*(words for words, _ in CORRECTIONS.values()), *CORRECTED.values()}))
-def test_the_changelog_lists_the_correction(words):
+def test_the_changelog_lists_each_corrected_answer(words):
     assert words in (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8")
 
 
@@ -115,5 +115,5 @@ def test_control_a_changed_answer_is_found(line, change, place):
     ("GET /v1/search", lambda got: got["body"]["hits"].reverse()),
     ("GET /v1/search", lambda got: got["body"]["hits"][0].update(score=-7)),
 ], ids=["member", "header", "message", "order", "score"])
-def test_new_members_messages_and_ranking_are_no_difference(line, change):
+def test_added_fields_reworded_messages_and_changed_ranking_count_as_compatible(line, change):
     assert changed(line, change) == []

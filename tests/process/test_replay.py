@@ -36,7 +36,7 @@ def commit_in_watermark(node):
     return struct.unpack_from("<Q", (node.data_dir / "watermark").read_bytes(), 4096 + 61)[0]
 
 
-def test_each_node_alone_after_a_clean_stop(make_cluster):
+def test_each_node_serves_all_writes_without_a_quorum_after_a_clean_stop(make_cluster):
     cluster = make_cluster().start()
     fill(cluster)
     for node in cluster.nodes:
@@ -46,7 +46,7 @@ def test_each_node_alone_after_a_clean_stop(make_cluster):
         node.kill()
 
 
-def test_a_node_alone_after_a_crash(make_cluster):
+def test_a_follower_serves_all_writes_without_a_quorum_after_a_crash(make_cluster):
     cluster = make_cluster().start()
     fill(cluster)
     node = cluster.follower()
@@ -57,7 +57,7 @@ def test_a_node_alone_after_a_crash(make_cluster):
 
 
 @pytest.mark.parametrize("watermark", [True, False])
-def test_a_single_node_after_a_crash(make_cluster, watermark):
+def test_a_single_node_serves_all_writes_in_its_first_answer_after_a_crash(make_cluster, watermark):
     cluster = make_cluster(size=1).start()
     fill(cluster)
     node = cluster.nodes[0]

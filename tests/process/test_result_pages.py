@@ -35,7 +35,7 @@ def keys(result):
     return [hit["key"] for hit in result["hits"]]
 
 
-def test_a_category_page(node):
+def test_one_search_combines_distinct_sort_facets_and_select(node):
     query = "q=shoe&distinct=model&sort=price&facets=colour,price:1&select=price,maker.name"
     page = node.request("GET", f"/v1/search?{query}").json()
     assert [hit["value"] for hit in page["hits"]] == [{"price": 60.5}, {"price": 120}]
@@ -44,7 +44,7 @@ def test_a_category_page(node):
     assert page["facet_stats"] == {"price": {"min": 60.5, "max": 120}}
 
 
-def test_highlights_as_html_and_chosen_fields_on_every_page(node):
+def test_later_pages_keep_the_selected_fields_and_can_highlight_as_html(node):
     search = {"q": "shoe", "sort": "price", "select": ["maker.name"], "paged": True, "limit": 1}
     first = post(node, "/v1/search", search).json()
     assert "html" not in first["hits"][0]["highlights"][0]
@@ -53,7 +53,7 @@ def test_highlights_as_html_and_chosen_fields_on_every_page(node):
     assert hit["highlights"][0]["html"] == "&lt;b&gt;Caf\u00e9&lt;/b&gt; &amp; running <mark>shoe</mark>"
 
 
-def test_several_searches(node):
+def test_a_multi_search_answers_all_searches_at_one_revision(node):
     searches = [{"q": "running shoe", "fill": 0, "highlights": "html"}, {"filter": "colour=red", "values": False}]
     first, second = post(node, "/v1/searches", {"searches": searches, "consistency": "linearizable"}).json()["results"]
     assert (keys(first), keys(second)) == (["b", "a"], ["a", "c", "d"])
@@ -72,12 +72,12 @@ def test_several_searches(node):
     ([{"q": "a"}, {"filter": "(a"}], "searches[1].filter: "),
     ([{"q": "a"}, {"q": "b", "relevant": True}], "searches[1].relevant: "),
 ])
-def test_the_search_that_is_wrong_is_named(node, searches, says):
+def test_the_refusal_of_a_multi_search_names_the_invalid_search(node, searches, says):
     answer = post(node, "/v1/searches", {"searches": searches})
     assert answer.status == 400 and says in answer.json()["detail"]
 
 
-def test_the_python_client(node):
+def test_the_python_client_supports_select_facets_highlights_and_multi_search(node):
     with troupe.DatabaseClient("127.0.0.1", node.http_port) as client:
         page = client.search("cafe", select=["price"], facets=["price"], distinct="model", fill=0)
         assert page.hits[0].value == {"price": 80}
@@ -90,7 +90,7 @@ def test_the_python_client(node):
             client.search_many([{"q": "shoe", "limit": 0}])
 
 
-def test_the_command_line(node):
+def test_the_command_line_supports_select_facets_highlights_and_multi_search(node):
     cli = Cli(peers(node.cluster), "search")
 
     def search(*arguments, text=""):

@@ -66,7 +66,7 @@ def test_pages_multi_searches_and_the_command_line_have_the_same_hits(api, cli):
     assert f"body: {best['text']}" in table and hits[0]["vector"]["base64"] in table
 
 
-def test_lists_have_up_to_ten_thousand_elements(api, cli):
+def test_key_lists_and_in_filters_take_up_to_ten_thousand_elements(api, cli):
     for search in ({"keys": [*MANY, "docs/long"]}, {"filter": f"id IN {(*MANY, 'x')}"}):
         search |= {"q": "bbb", "mode": "hybrid"}
         assert keys(api("POST /v1/search", search).json()) == ["docs/long"]
@@ -96,7 +96,7 @@ def test_a_dump_in_base64_restores_all_vectors(api, cli):
     api("DELETE /v1/collections/own?drop_vectors=true")
 
 
-def test_the_status_counts_what_waits_for_the_model_of_a_collection(api, cli, endpoint):
+def test_the_status_counts_values_that_wait_for_the_model_of_a_collection(api, cli, endpoint):
     endpoint.decide = lambda _: Refusal(503)
     cli.ok("put", "docs/new", "abc")
     wait_until(lambda: b"1 value is pending" in cli("status")[1], 30, "the value is counted")
@@ -126,14 +126,14 @@ def test_a_hybrid_search_falls_back_to_words_on_request(api, cli, endpoint, hang
         over.set()
 
 
-def test_it_also_falls_back_if_the_vectors_that_it_waits_for_do_not_come(api, cli, endpoint):
+def test_a_hybrid_search_falls_back_to_words_if_waiting_for_vectors_times_out(api, cli, endpoint):
     endpoint.decide = lambda _: Refusal(503)
     cli.ok("put", "docs/new", "--json", '{"body": "lamp"}')
     found = api("GET /v1/search?q=lamp&mode=hybrid&vectors=wait&text_fallback=true&timeout=4s").json()
     assert keys(found) == ["docs/new"] and found["text_fallback"]
 
 
-def test_a_cursor_ends_when_its_passages_are_of_other_fields(api, cli):
+def test_a_cursor_with_passages_expires_when_the_embedded_fields_change(api, cli):
     first = api("GET /v1/search?q=a&mode=semantic&passages=1&paged=true&limit=1").json()
     cli.ok("collection", "put", "docs", "--embed", "other")
     api("GET /v1/collections/docs")  # the index has the change

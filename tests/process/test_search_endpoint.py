@@ -77,7 +77,7 @@ def test_values_are_sent_in_batches_of_32(start, endpoint):
     assert [len(request.inputs) for request in endpoint.requests] == [32, 32, 6]
 
 
-def test_an_input_that_is_too_long_is_halved_and_costs_no_other_value_its_vector(start, endpoint):
+def test_too_long_an_input_is_halved_and_the_rest_of_its_batch_is_embedded(start, endpoint):
     """llama.cpp answers 500 to the whole request."""
     endpoint.decide = lambda request: Refusal(500, "too large") if max(map(len, request.inputs)) > 600 else None
     node = start(retries=0)
@@ -122,7 +122,7 @@ def test_a_text_that_brings_the_endpoint_down_holds_up_no_later_batch(start, end
     wait_until(lambda: node.status()["search"]["vectors"] >= 8, 30, node.process.log)
 
 
-def test_a_rate_limit_is_waited_out_and_costs_no_value_its_vector(start, endpoint):
+def test_a_rate_limit_is_waited_out_and_all_values_are_embedded(start, endpoint):
     def three_at_a_time(_):
         return Refusal(429, headers={"Retry-After": "2"}) if len(endpoint.requests) % 4 == 0 else None
 
@@ -145,7 +145,7 @@ def test_retry_after_holds_back_queries_and_writes_but_not_a_stop(start, endpoin
     assert node.terminate() == 0
 
 
-def test_a_retry_ends_the_pauses_of_all_nodes(make_cluster, endpoint):
+def test_embeddings_retry_ends_the_retry_after_pause_on_all_nodes(make_cluster, endpoint):
     endpoint.decide = lambda request: Refusal(429, "no quota", {"Retry-After": "86400"})
     cluster = make_cluster(settings=endpoint.settings()).start()
     cluster.wait_feature_level(9)
@@ -158,7 +158,7 @@ def test_a_retry_ends_the_pauses_of_all_nodes(make_cluster, endpoint):
         assert settled(node, revision)["vectors"] == 1
 
 
-def test_a_request_outlives_its_search_and_serves_the_later_pages(start, endpoint):
+def test_the_embedding_of_a_timed_out_query_is_reused_by_later_searches(start, endpoint):
     loaded = threading.Event()
     endpoint.decide = lambda request: None if loaded.wait(30) else Refusal(500)
     node = start(timeout="1m", concurrent_requests=1)
@@ -177,7 +177,7 @@ def test_requests_that_hang_do_not_keep_all_connections(start, endpoint):
     assert statuses == [503, 503, 200]
 
 
-def test_an_expired_key_is_named_and_a_new_one_needs_no_restart(start, endpoint, tmp_path):
+def test_an_expired_api_key_is_reported_and_a_new_one_needs_no_restart(start, endpoint, tmp_path):
     key = tmp_path / "key"
     key.write_text("first-key")
     endpoint.decide = lambda request: None if "second" in request.headers["Authorization"] else Refusal(400, "expired")
@@ -191,7 +191,7 @@ def test_an_expired_key_is_named_and_a_new_one_needs_no_restart(start, endpoint,
 
 
 @pytest.mark.parametrize("ask, status", [(search, 200), (lambda node, text: put_embedded(node, text, text), 201)])
-def test_32_callers_are_at_the_endpoint_at_once(start, endpoint, ask, status):
+def test_32_callers_reach_the_endpoint_concurrently(start, endpoint, ask, status):
     node = start(retries=0)
     everybody = threading.Barrier(32)
 
@@ -207,7 +207,7 @@ def test_32_callers_are_at_the_endpoint_at_once(start, endpoint, ask, status):
         assert list(callers.map(lambda number: ask(node, f"a{number}").status, range(32))) == [status] * 32
 
 
-def test_concurrent_requests_is_a_bound(start, endpoint):
+def test_concurrent_requests_limits_the_open_requests_to_the_endpoint(start, endpoint):
     node = start(concurrent_requests=2)
     pair = threading.Barrier(2)
     open_requests = []
@@ -222,7 +222,7 @@ def test_concurrent_requests_is_a_bound(start, endpoint):
     assert max(open_requests) == 2
 
 
-def test_a_refused_query_or_write_is_the_callers_error(start, endpoint):
+def test_a_query_or_write_that_the_endpoint_refuses_gets_400(start, endpoint):
     endpoint.decide = refusing("poison", 400)
     node = start()
     refused = search(node, "poison")
@@ -233,7 +233,7 @@ def test_a_refused_query_or_write_is_the_callers_error(start, endpoint):
     assert search(node, "a").status == 200
 
 
-def test_the_settings_shape_the_request(start, endpoint, tmp_path):
+def test_settings_determine_the_url_headers_and_body_of_embedding_requests(start, endpoint, tmp_path):
     (tmp_path / "key").write_text("secret\r\n", encoding="utf-8-sig")
     node = start(
         url="http://127.0.0.1:1/openai/v1/?api-version=2",
@@ -280,7 +280,7 @@ def test_only_settings_that_change_the_vectors_embed_values_again(start, endpoin
     wait_until(lambda: endpoint.embedded()[4:] == ["d: a", "d: b"], 30, endpoint.embedded)
 
 
-def test_an_endpoint_with_a_private_ca(make_cluster, tmp_path):
+def test_an_endpoint_with_a_private_ca_is_trusted_only_with_ca_file(make_cluster, tmp_path):
     folder = certificates(tmp_path / "certificates", "endpoint=127.0.0.1")
     key = folder / "endpoint-key.pem"
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

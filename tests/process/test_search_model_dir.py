@@ -52,7 +52,7 @@ def restart_with(node, old, new):
     node.start().wait_ready()
 
 
-def test_a_switch_embeds_the_values_again_and_the_status_shows_the_progress(make_cluster):
+def test_a_change_of_model_embeds_the_values_again_and_the_status_shows_the_progress(make_cluster):
     (node,) = make_cluster(size=1, settings=settings(model_file=MODEL)).start().nodes
     node.cluster.write("help", "How do I reset my password?")
     wait_for_model(node, "use-lite-en@")
@@ -74,7 +74,7 @@ def test_a_switch_embeds_the_values_again_and_the_status_shows_the_progress(make
     )
 
 
-def test_nodes_agree_by_the_files_and_not_by_the_path(make_cluster, tmp_path):
+def test_a_model_is_identified_by_its_files_and_not_by_its_path(make_cluster, tmp_path):
     cluster = make_cluster(settings=settings(model_dir=MODEL_DIR, query_prefix="query: ")).start()
     cluster.write("help", "How do I reset my password?")
     follower = cluster.follower()

@@ -41,11 +41,11 @@ def send(node, method, path, body):
 
 
 @pytest.mark.parametrize(("query", "total"), [("a pan", 6), ("ring", 0), ("chocolate cake recipe", 0), ("ketle", 6)])
-def test_the_sample_shop_finds_what_was_meant(node, query, total):
+def test_searches_of_the_sample_shop_have_the_expected_number_of_hits(node, query, total):
     assert get(node, ("q", query), ("prefix", "products/")).json()["total"] == total
 
 
-def test_a_place_has_the_same_hits_in_every_spelling(node, cli):
+def test_every_syntax_of_near_gives_the_same_hits(node, cli):
     near = {"field": "at", "lat": 48.15, "lng": 11.58}
     answers = [send(node, "POST", "/v1/search", {"near": one, "sort": "@distance"}).json()
                for one in (near | {"radius": "5km"}, near | {"radius": 5000}, "48.15,11.58,5km")]

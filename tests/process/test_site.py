@@ -63,7 +63,7 @@ def test_every_page_is_in_the_navigation(site, pages):
     assert {"repository/client/python/index.html", "repository/client/js/index.html"} <= listed
 
 
-def test_links_lead_somewhere_and_nothing_is_loaded_from_elsewhere(site, pages):
+def test_internal_links_resolve_and_nothing_is_loaded_from_other_hosts(site, pages):
     wrong = []
     for path, page in pages.items():
         for address in page.links | page.loads:
@@ -93,7 +93,7 @@ def test_a_linked_source_file_is_a_page_but_no_search_result(site):
     assert "repository/client/python/index.html" in found and "repository/deploy/cluster.toml.html" not in found
 
 
-def test_a_reader_searches_and_copies_without_another_host(site):
+def test_search_and_the_copy_button_work_without_another_host(site):
     browser = shutil.which("chromium")
     assert browser, "chromium is missing: deploy/install-dependencies --tests installs it"
     steps = page_examples.steps_of((CHECKOUT / "docs/guides/keys.md").read_text(encoding="utf-8"))

@@ -92,7 +92,7 @@ def test_five_megabytes_are_restored(cluster, tmp_path):
 
 
 @pytest.mark.parametrize("by", ["log", "snapshot"])
-def test_a_follower_catches_up_and_the_leader_sends_little_twice(cluster, by):
+def test_a_follower_catches_up_and_the_leader_sends_little_data_twice(cluster, by):
     """The core repeats a probe after 100 ms and a chunk after 400 ms, long before either has arrived."""
     leader = cluster.leader()
     behind = follower_of(cluster, leader)

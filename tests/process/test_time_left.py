@@ -25,7 +25,7 @@ def key_left_ms(node):
 
 
 @pytest.mark.parametrize("size, at_once", [(1, True), (3, True), (3, False)])
-def test_a_clean_restart_does_not_give_a_key_its_time_again(make_cluster, size, at_once):
+def test_a_clean_restart_does_not_reset_the_ttl_of_a_key(make_cluster, size, at_once):
     cluster = make_cluster(size=size).start()
     cluster.wait_feature_level(6)
     leader = cluster.leader()

@@ -45,7 +45,7 @@ def values(items):
     return [item["value"] for item in items]
 
 
-def test_a_range_sees_earlier_writes(cluster, txn):
+def test_a_range_sees_earlier_writes_of_its_transaction(cluster, txn):
     fill(cluster, "r/")
     _, whole, last, counted = txn({"put": {"key": "r/3", "value": 3}}, {"range": {"prefix": "r/", "start": "r/1"}},
                                   {"range": {"prefix": "r/", "limit": 1, "reverse": True, "keys_only": True}},
@@ -56,7 +56,7 @@ def test_a_range_sees_earlier_writes(cluster, txn):
     assert counted == {"range": {"items": [], "more": True, "count": 4}}
 
 
-def test_a_nested_transaction_compares_the_state_before(cluster, txn):
+def test_nested_compares_see_the_state_before_the_transaction(cluster, txn):
     fill(cluster, "n/", 1)
     inner = {"compare": [{"key": "n/new", "target": "exists", "op": "==", "value": True}],
              "failure": [{"range": {"prefix": "n/new", "keys_only": True}},
@@ -67,7 +67,7 @@ def test_a_nested_transaction_compares_the_state_before(cluster, txn):
     assert ["value" in item for item in listed["range"]["items"]] == [False]
 
 
-def test_previous_values(cluster, txn):
+def test_a_transaction_returns_previous_values_on_request(cluster, txn):
     fill(cluster, "p/")
     old, new, rest = txn({"put": {"key": "p/0", "value": 7, "previous": True}},
                          {"put": {"key": "p/3", "value": 3, "previous": True}},
@@ -76,7 +76,7 @@ def test_previous_values(cluster, txn):
     assert values(rest["delete_range"]["previous"]) == [7, 1, 2, 3]
 
 
-def test_previous_values_of_single_writes(cluster):
+def test_put_and_delete_return_previous_values_on_request(cluster):
     fill(cluster, "s/")
     assert manage(cluster, "PUT /v1/kv?key=s/0&previous=true", 7)["previous"]["value"] == 0
     assert manage(cluster, "DELETE /v1/kv/s%2F0?previous=true")["previous"]["value"] == 7
@@ -100,7 +100,7 @@ def test_a_retry_says_when_the_previous_value_was_not_remembered(cluster):
     assert again == {"key": "long", "deleted": None, "truncated": True, "revision": first["revision"]}
 
 
-def test_reading_needs_only_read_permission_and_no_log_entry(cluster, txn):
+def test_a_read_only_transaction_needs_no_write_permission_and_no_log_entry(cluster, txn):
     fill(cluster, "o/")
     token = new_user(cluster, read=["o/"])["token"]
     before = cluster.leader().status()["last_index"]
@@ -113,13 +113,13 @@ def test_reading_needs_only_read_permission_and_no_log_entry(cluster, txn):
         cli_of(cluster, token).refused("txn", stdin=json.dumps(body).encode(), code=DENIED)
 
 
-def test_whoever_may_only_write_learns_nothing(cluster, txn):
+def test_a_write_only_user_learns_neither_previous_values_nor_whether_a_key_existed(cluster, txn):
     token = new_user(cluster, read=["b/open"], write=["b/"])["token"]
     ask(cluster.leader(), token, "PUT /v1/kv?key=b/secret&previous=true", 1, 403)
     assert txn({"put": {"key": "b/secret", "value": 1}}, {"range": {"prefix": "b/open"}}, token=token)[0] == {"put": {}}
 
 
-def test_too_large_a_result_applies_nothing(cluster):
+def test_a_transaction_with_too_large_a_result_applies_nothing(cluster):
     manage(cluster, "PUT /v1/kv/large", "x" * 1_000_000, 201)
     body = {"success": [{"put": {"key": "witness", "value": 1}}, *[{"range": {"prefix": "large"}}] * 17]}
     assert "16 MiB" in manage(cluster, "POST /v1/txn", body, 413)["detail"]
@@ -132,14 +132,14 @@ def test_too_large_a_result_applies_nothing(cluster):
     ({"put": {"key": "k", "value": 1, "previous": "yes"}}, '"previous" must be true or false'),
     ({"txn": {"failure": [{"get": {}}]}}, "success[0].txn.failure[0].get"),
 ])
-def test_a_mistake_is_named(cluster, operation, words):
+def test_an_invalid_operation_is_refused_with_the_cause(cluster, operation, words):
     assert words in manage(cluster, "POST /v1/txn", {"success": [operation]}, 400)["detail"]
 
 
 MERGE_PATCH = {"Content-Type": "application/merge-patch+json"}
 
 
-def test_a_patch_keeps_the_ttl_and_the_bytes_of_the_rest(cluster):
+def test_a_patch_keeps_the_ttl_and_the_exact_bytes_of_other_fields(cluster):
     node = cluster.follower()
     tag = node.request("PUT", "/v1/kv/doc?ttl=1h", '{"price": 1.10, "id": 12345678901234567890123, "old": 1}',
                        {"Content-Type": "application/json"}).headers["ETag"]
@@ -161,7 +161,7 @@ def test_concurrent_patches_lose_nothing(cluster):
     assert len(manage(cluster, "GET /v1/kv/shared")) == 30
 
 
-def test_a_patch_in_a_transaction(cluster, txn):
+def test_a_patch_in_a_transaction_is_seen_by_its_later_operations(cluster, txn):
     _, patched, read = txn({"put": {"key": "t", "value": {"a": 1, "b": 2}}},
                            {"patch": {"key": "t", "value": {"a": None}}},
                            {"get": {"key": "t"}})
@@ -178,7 +178,7 @@ def test_a_patch_of_a_member_named_base64_does_not_replace_the_value(cluster):
     assert manage(cluster, "GET /v1/kv/image") == {"name": "dot", "base64": "MTIz"}
 
 
-def test_patches_that_are_refused(cluster):
+def test_a_patch_is_refused_for_invalid_json_or_too_large_a_result(cluster):
     node, cli = cluster.leader(), cli_of(cluster)
     other = node.request("PATCH", "/v1/kv/k", "[]", {"Content-Type": "application/json-patch+json"})
     assert (other.status, other.headers["Accept-Patch"]) == (415, "application/merge-patch+json")

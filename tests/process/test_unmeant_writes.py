@@ -22,7 +22,7 @@ def db(cluster):
 
 @pytest.mark.parametrize("path", ["kv?prefix=s/", "kv/s/1", "leases/{lease}", "collections/s", "roles/unused",
                                   "users/{user}", "tokens/{id}"])
-def test_no_deletion_ignores_a_body_a_condition_or_a_parameter(cluster, db, path):
+def test_a_delete_with_an_unsupported_body_condition_or_parameter_is_refused(cluster, db, path):
     lease = db.grant_lease(600)
     db.set("s/1", 1, lease=lease)
     db.put_collection("s")

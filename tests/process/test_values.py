@@ -75,13 +75,13 @@ def test_text_keeps_its_byte_order_mark_and_is_found(node):
         ("application/json; charset=iso-8859-1", "utf-8"),
     ],
 )
-def test_charsets(node, content_type, encoding):
+def test_a_value_with_a_declared_charset_is_stored_as_utf8(node, content_type, encoding):
     for text in ('"plain"', '"5 € für „Œuvre“"'):
         assert put(node, "charset", text.encode(encoding), content_type).status in (200, 201)
         assert node.request("GET", "/v1/kv/charset").body.decode() == text
 
 
-def test_a_json_body_in_latin1(node):
+def test_a_json_body_in_latin1_is_accepted_only_with_its_charset(node):
     body = '{"items":[{"key":"é","value":"für"}]}'.encode("latin-1")
     refused = node.request("POST", "/v1/bulk", body, JSON)
     assert "line 1, column 19: the byte 0xE9 is not UTF-8" in refused.json()["detail"]
@@ -91,7 +91,7 @@ def test_a_json_body_in_latin1(node):
     assert "line 2, column 4" in put(node, "x", b"one\ncaf\xe9", "text/plain").json()["detail"]
 
 
-def test_whole_numbers_may_have_a_point(node):
+def test_integer_parameters_may_be_written_with_a_decimal_point(node):
     assert post(node, "/v1/incr", {"key": "counter", "by": -2.0})["value"] == -2
     first = {"key": "counter", "target": "version", "op": "==", "value": 1.0}
     assert post(node, "/v1/txn", {"compare": [first]})["succeeded"]
@@ -106,7 +106,7 @@ def test_empty_lines_before_requests_are_ignored(node):
         assert connection.makefile("rb").read().count(b"HTTP/1.1 200") == 2
 
 
-def test_refusals_for_size_name_size_and_limit(node):
+def test_size_errors_state_the_size_and_the_limit(node):
     for answer, size, limit in (
         (put(node, "k" * 4097, b"x"), 4097, 4096),
         (put(node, "large", b"x" * 131_073), 131_073, 131_072),
@@ -116,7 +116,7 @@ def test_refusals_for_size_name_size_and_limit(node):
         assert f"has {size} bytes, the limit is {limit}" in answer.json()["detail"]
 
 
-def test_synonyms_with_a_trailing_comma(node):
+def test_synonyms_allow_a_trailing_comma_and_invalid_lines_are_reported(node):
     put(node, "synonyms", BOM + b"# furniture\r\nsofa, couch,\r\nalone\r\ncaf\xe9, bistro\r\n")
     put(node, "couch", b"couch")
     assert found(node, "sofa") == ["couch"]
@@ -125,7 +125,7 @@ def test_synonyms_with_a_trailing_comma(node):
 
 
 @pytest.mark.parametrize("encoding", ["latin-1", "utf-16"])
-def test_the_command_line_warns_of_a_note_in_another_encoding(node, tmp_path, encoding):
+def test_the_command_line_warns_that_a_file_not_in_utf8_is_not_searched(node, tmp_path, encoding):
     note = tmp_path / "note.md"
     note.write_bytes(NOTE.encode(encoding))
     out, err = cli(node, "put", "note", "--file", str(note))
@@ -135,7 +135,7 @@ def test_the_command_line_warns_of_a_note_in_another_encoding(node, tmp_path, en
     assert found(node, "zebra") == []
 
 
-def test_the_command_line_knows_the_settings_of_the_node(node):
+def test_the_command_line_warns_of_a_value_above_the_search_limit_of_the_node(node):
     item = json.dumps({"key": "long", "value": "x" * 65_537})
     txn = '{"success":[{"put":%s}]}' % item
     for arguments, stdin in ((["put", "long"], "x" * 65_537), (["bulk"], item), (["txn"], txn)):
@@ -169,7 +169,7 @@ def test_a_write_and_an_import_warn_of_a_page_that_is_embedded_in_part(make_clus
     ],
     ids=["encoding", "text", "ld+json", "size", "fields"],
 )
-def test_a_put_warns_and_counts(node, cause, body, content_type, advice):
+def test_a_put_of_a_poorly_searchable_value_warns_and_is_counted(node, cause, body, content_type, advice):
     metric = f'troupe_search_value_warnings_total{{cause="{cause}"}}'
     before = node.metrics()[metric]
     [warning] = put(node, "warned", body, content_type).json()["warnings"]
@@ -178,7 +178,7 @@ def test_a_put_warns_and_counts(node, cause, body, content_type, advice):
     wait_until(lambda: node.metrics()[metric] > before, 10, "the warning is counted")
 
 
-def test_only_what_was_written_is_warned_of(node):
+def test_warnings_are_capped_and_concern_only_the_branch_that_ran(node):
     items = [{"key": f"item{i}", "value": '{"a":1}'} for i in range(30)]
     assert len(post(node, "/v1/bulk", {"items": items})["warnings"]) == 11
     exists = {"key": "item0", "target": "exists", "op": "=="}

@@ -61,7 +61,7 @@ def node(make_cluster):
     return one
 
 
-def test_a_restart_moves_the_values_in_either_direction(node):
+def test_a_restart_moves_the_values_between_disk_and_memory_in_both_directions(node):
     check(node)
     misses = 'troupe_values_reads_total{result="miss"}'  # It appears with the first report.
     wait_until(lambda: node.metrics().get(misses, 0) >= len(VALUES), 30, "misses")
@@ -80,7 +80,7 @@ def test_a_restart_moves_the_values_in_either_direction(node):
     assert node.terminate() == 0
 
 
-def test_values_that_do_not_fit_stay_on_disk(node):
+def test_a_switch_to_memory_is_refused_if_the_values_do_not_fit(node):
     put_large(node, 7)
     assert node.request("POST", "/v1/snapshot").status == 200
     node.kill()
@@ -100,7 +100,7 @@ def test_deleted_values_leave_the_disk(make_cluster):
     check(node)
 
 
-def test_the_first_line_of_the_log_has_the_quota_of_the_disk(node):
+def test_the_quota_logged_at_startup_is_the_one_in_force(node):
     number, unit = re.search(r"memory_quota=(\d+)([MGT])iB", node.log_path.read_text()).groups()
     quota = int(number) << {"M": 20, "G": 30, "T": 40}[unit]
     wait_until(lambda: node.status()["memory"]["quota_bytes"] == quota, 30, "it counts")
@@ -207,7 +207,7 @@ def test_a_node_without_its_log_is_recovered_from_its_snapshot(node, tmp_path, l
     check(node.start().wait_ready())
 
 
-def test_a_store_without_its_first_file_is_left_as_it_is(node, tmp_path):
+def test_a_store_without_its_current_file_prevents_the_start_and_is_left_intact(node, tmp_path):
     node.kill()
     current = node.data_dir / "values/CURRENT"
     current.rename(tmp_path / "kept")
@@ -216,7 +216,7 @@ def test_a_store_without_its_first_file_is_left_as_it_is(node, tmp_path):
     check(node.start().wait_ready())
 
 
-def test_damage_is_found_and_refused_and_stops_an_entry(node):
+def test_a_damaged_value_fails_reads_and_a_patch_of_it_stops_the_node(node):
     node.request("GET", "/v1/search?q=word7")  # the indexer has read all
     for table in (node.data_dir / "values").glob("*.sst"):
         if table.stat().st_size > 4_000:

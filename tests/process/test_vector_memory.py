@@ -14,7 +14,7 @@ def post(node, path, body):
     return answer.json()
 
 
-def test_a_vector_takes_less_than_half_of_its_floats_also_after_a_restart(make_cluster):
+def test_the_vector_index_takes_under_half_the_size_of_the_floats_also_after_a_restart(make_cluster):
     settings = {"embedding": {"provider": "client", "name": "mine@1", "dimension": DIMENSION}}
     node = make_cluster(size=1, settings=settings).start().nodes[0]
     wait_until(lambda: node.status()["search"]["model"] == "mine@1", 30, "the model is the cluster's")

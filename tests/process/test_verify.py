@@ -120,7 +120,7 @@ def test_a_leader_that_differs_is_quarantined_and_keeps_voting(make_cluster):
 
 
 @pytest.mark.quiet
-def test_a_new_full_backup_follows_that_of_a_node_that_differs(make_cluster, tmp_path):
+def test_a_new_full_backup_is_made_after_one_from_a_diverged_node(make_cluster, tmp_path):
     target = tmp_path / "target"
     cluster = make_cluster(settings={"backup": {"target": str(target), "log_every": "100ms"}}).start()
     cli, odd = Cli(peers(cluster)), cluster.nodes[0]
@@ -145,7 +145,7 @@ def test_a_new_full_backup_follows_that_of_a_node_that_differs(make_cluster, tmp
     assert b"intact" in cli.ok("backups", "verify", str(target))
 
 
-def test_without_a_majority_the_leader_raises_an_alarm_by_itself_and_all_serve(make_cluster):
+def test_a_divergence_without_a_majority_raises_an_alarm_and_all_nodes_keep_serving(make_cluster):
     cluster = make_cluster(size=2, settings={"storage": {"verify_every": "1s"}}).start()
     cli = Cli(peers(cluster))
     cli.ok("put", "price", "one hundred")

@@ -22,14 +22,14 @@ def version():
     return run(program("trouped"), "--version", check=True).stdout.strip()
 
 
-def test_the_programs_name_a_version_after_the_releases(version):
+def test_the_programs_print_a_version_newer_than_every_release(version):
     for name in ("troupe", "troupe-recover"):
         assert run(program(name), "--version", check=True).stdout.strip() == version
     assert re.fullmatch(r"\d+\.\d+\.\d+(-dev)?", version)
     assert run("dpkg", "--compare-versions", version.replace("-", "~"), "gt", RELEASES[0]).returncode == 0
 
 
-def test_the_clients_for_python_and_javascript(version):
+def test_the_python_and_javascript_clients_have_the_version_of_the_programs(version):
     python = tomllib.loads((CHECKOUT / "client/python/pyproject.toml").read_text())
     assert python["project"]["version"] == version.replace("-dev", ".dev0")
     package, lock, shop = (json.loads((CHECKOUT / file).read_text()) for file in (
@@ -38,11 +38,11 @@ def test_the_clients_for_python_and_javascript(version):
         assert described["version"] == version
 
 
-def test_the_image_of_the_kubernetes_manifests(version):
+def test_the_kubernetes_image_tag_is_the_version_of_the_programs(version):
     assert re.findall(r"newTag: (.*)", (CHECKOUT / "deploy/kubernetes/kustomization.yaml").read_text()) == [version]
 
 
-def test_the_debian_packages_and_pkg_config(version):
+def test_debian_packages_and_pkg_config_have_the_version_of_the_programs(version):
     spelt = version.replace("-", "~")
     assert f'set(CPACK_PACKAGE_VERSION "{spelt}")' in (build_folder() / "CPackConfig.cmake").read_text()
     environment = {**os.environ, "PKG_CONFIG_PATH": str(build_folder() / "cmake/package")}

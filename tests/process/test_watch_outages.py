@@ -58,7 +58,7 @@ def source(request, cluster, tmp_path):
         yield client
 
 
-def test_a_write_during_a_restart_arrives(cluster, source):
+def test_an_event_source_receives_a_write_made_while_its_node_restarts(cluster, source):
     node = cluster.nodes[0]
     revision = node.status()["revision"]
     assert node.terminate() == 0

@@ -117,7 +117,7 @@ describe("Algolia's parameters", LIMIT, () => {
     return { ...result, processingTimeMS: 0, warnings, found: result.hits.map((hit) => Number(hit.objectID.slice(2))) };
   }
 
-  it("are all listed here", () => {
+  it("are all classified by this test as supported or ignored", () => {
     const types = readFileSync(join(LIBRARIES, "@algolia/client-search/dist/browser.d.ts"), "utf8");
     const names = ["SearchParamsQuery", "BaseSearchParamsWithoutQuery", "IndexSettingsAsSearchParams"].flatMap((type) =>
       Array.from(new RegExp(`^type ${type} = .*?^};`, "ms").exec(types)[0].matchAll(/^ {4}(\w+)\?:/gm), (one) => one[1]),
@@ -125,7 +125,7 @@ describe("Algolia's parameters", LIMIT, () => {
     assert.deepEqual(Object.keys({ ...CARRIED_OUT, ...IGNORED }).sort(), names.sort());
   });
 
-  it("change the result without a warning", async () => {
+  it("change the result without a warning if they are supported", async () => {
     for (const [name, [value, others, expected]] of Object.entries(CARRIED_OUT)) {
       const result = await ask({ ...others, [name]: value });
       assert.deepEqual(result.warnings, [], name);
@@ -134,7 +134,7 @@ describe("Algolia's parameters", LIMIT, () => {
     }
   });
 
-  it("or else warn once, and the search is answered", async () => {
+  it("cause one warning if they are ignored, and the search is still answered", async () => {
     const unusual = [["queryType", "prefixAll"], ["removeWordsIfNoResults", "lastWords"], ["typoTolerance", "strict"]];
     for (const [name, value] of [...Object.entries(IGNORED), ...unusual, ["hitsperpage", 1], ["toString", 1]]) {
       const { found, warnings } = await ask({ [name]: value });
@@ -142,7 +142,7 @@ describe("Algolia's parameters", LIMIT, () => {
     }
   });
 
-  it("do not warn where they ask for what troupe does", async () => {
+  it("cause no warning if their value asks for troupe's own behaviour", async () => {
     const params = { analytics: false, clickAnalytics: false, tagFilters: "", ruleContexts: [], userToken: undefined };
     assert.deepEqual((await ask(params)).warnings, []);
   });
@@ -181,7 +181,7 @@ describe("Algolia's parameters", LIMIT, () => {
     assert.deepEqual((await ask({ facets: ["size:eu"], facetFilters: ["size:eu:42"] })).warnings, []);
   });
 
-  it("count all facets, or those of the option", async () => {
+  it("expand the facet * to all fields, or to those of the option facets", async () => {
     const all = await ask({ facets: ["*"] });
     assert.deepEqual(all.facets.category, { Audio: 1, "Audio Books": 1, Home: 1 });
     assert.deepEqual(all.renderingContent.facetOrdering.facets.order, Object.keys(all.facets));
@@ -221,7 +221,7 @@ describe("Algolia's parameters", LIMIT, () => {
     assert.deepEqual((await ask({ filters: 'has:price opens="12:30"' })).warnings, []);
   });
 
-  it("fill a page that the node has ended early", async () => {
+  it("return a full page although the node cuts a large answer short", async () => {
     const large = Array.from({ length: 25 }, (_, at) => [`b/${10 + at}`, { text: "-".repeat(450_000) }]);
     await db.bulkSet(large, { batch: 5 });
     const client = createSearchClient(db);
@@ -232,7 +232,7 @@ describe("Algolia's parameters", LIMIT, () => {
     );
   });
 
-  it("come from Autocomplete, and in the forms of Algolia's newest client", async () => {
+  it("are accepted from Autocomplete, and in the request forms of Algolia's newest client", async () => {
     const searchClient = createSearchClient(db);
     const facet = { indexName: "g", type: "facet", facet: "category", params: { facetQuery: "ho" } };
     const { fetchAlgoliaResults } = library("@algolia/autocomplete-preset-algolia");

@@ -193,7 +193,7 @@ describe("a page of another origin", LIMIT, () => {
     assert.deepEqual([await page.locator("img").count(), await page.title()], [0, "Shop"]);
   });
 
-  it("watches with its token and may not write, and goes on when its node is killed", async () => {
+  it("can watch but not write with a read-only token, and goes on when its node is killed", async () => {
     await open();
     const refused = await page.evaluate(
       async ([nodes, token]) => {
@@ -214,7 +214,7 @@ describe("a page of another origin", LIMIT, () => {
     await shows("#hits h3", ["Unicycle"]);
   });
 
-  it("sends one preflight for many searches, and equal reads side by side", async (t) => {
+  it("sends one preflight for many searches, and sends identical reads concurrently", async (t) => {
     const cors = { "access-control-allow-origin": "*", "access-control-allow-headers": "content-type" };
     const reads = [];
     const node = await scripted(t, (response, { method }) => {
@@ -232,7 +232,7 @@ describe("a page of another origin", LIMIT, () => {
     assert.equal(node.requests.map(({ method }) => method).join(), "OPTIONS,POST,POST,POST,GET,GET,GET");
   });
 
-  it("names the setting if its origin is not listed", async () => {
+  it("names cors_origins in its error if its origin is not listed", async () => {
     await open("127.0.0.1");
     await page.locator("#error", { hasText: "cors_origins" }).waitFor();
     assert.deepEqual(await texts("#hits h3"), []);

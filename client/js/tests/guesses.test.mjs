@@ -6,7 +6,7 @@ import { json, problem, scripted } from "./support/server.mjs";
 
 const work = () => assert.fail("the callback must not run");
 
-describe("the habits of other clients", LIMIT, () => {
+describe("calls in the style of other clients", LIMIT, () => {
   for (const [call, message] of [
     [(db) => db.lock("a", work), /use await db\.withLock\(name, async/],
     [(db) => db.lock("a", { ttl: "5s" }, work), /use await db\.withLock\(name, async/],
@@ -32,14 +32,14 @@ describe("the habits of other clients", LIMIT, () => {
       assert.deepEqual(server.requests, []);
     });
 
-  it("names troupe's method for a guessed one, which a program may still define", () => {
+  it("suggests the real method for an unknown one, and lets a program define that name", () => {
     const db = new Client();
     assert.throws(() => db.del("a"), { name: "TypeError", message: /use await db\.delete\(key\)/ });
     db.put = () => 1;
     assert.equal(db.put(), 1);
   });
 
-  it("leaves it to the node to judge other options of a search", async (t) => {
+  it("passes unknown search options on to the node", async (t) => {
     const server = await scripted(t, json({ hits: [], total: 0 }));
     await new Client(server.address).search("a", { hitsPerPage: undefined, newerOption: 1 });
     assert.equal(JSON.parse(server.requests[0].body).newer_option, 1);

@@ -16,7 +16,7 @@ describe("JSON", () => {
     assert.deepEqual(parseJson(`[${text},9007199254740993]`), [JSON.parse(text), 9007199254740993n]);
   });
 
-  it("reads a large floating-point number back as one", () => {
+  it("parses large floating-point numbers back as numbers, not as bigints", () => {
     for (const number of [2 ** 60, -1e20, 1e300, 5e-324]) assert.equal(parseJson(stringifyJson(number)), number);
   });
 

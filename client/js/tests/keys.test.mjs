@@ -92,7 +92,7 @@ describe("keys", LIMIT, () => {
     assert.equal(await db.getRaw("raw"), undefined);
   });
 
-  it("counts with 64 bits", async () => {
+  it("increments 64-bit counters exactly, and refuses an overflow", async () => {
     assert.equal(await db.incr("count", Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
     assert.equal(await db.incr("count", 2), 2n ** 53n + 1n);
     await assert.rejects(db.incr("count", 2 ** 60), /bigint/);
@@ -148,7 +148,7 @@ describe("keys", LIMIT, () => {
     );
   });
 
-  it("says how far a failed import came", async () => {
+  it("reports how many items a failed bulkSet has written", async () => {
     const rows = [
       ["i/1", 1],
       ["i/2", 2],

@@ -22,7 +22,7 @@ describe("locks and leases", LIMIT, () => {
   const guarded = async (lock) =>
     (await db.txn({ compare: [lock.held], success: [{ put: { key: "by", value: lock.token } }] })).succeeded;
 
-  it("lets one in at a time, with growing tokens", async () => {
+  it("admits one holder at a time, with increasing fencing tokens", async () => {
     const tokens = [];
     const work = async (lock) => {
       tokens.push(lock.token);
@@ -41,7 +41,7 @@ describe("locks and leases", LIMIT, () => {
     assert.equal(await db.count("lock/shared/"), 0);
   });
 
-  it("tries once with a timeout of 0, and tells a lock from one with a longer name", async () => {
+  it("tries once with a timeout of 0, and keeps the locks a and a/b independent", async () => {
     const [inner, outer] = [await db.lock("a/b", { timeout: 0 }), await db.lock("a", { timeout: 0, value: "Ada" })];
     await assert.rejects(
       db.lock("a", { timeout: 0 }),
@@ -142,7 +142,7 @@ describe("locks and leases", LIMIT, () => {
     assert.equal(await db.count("lock/unlucky/"), 0);
   });
 
-  it("does not wait for a wrong address or for memory, but for a leader", async (t) => {
+  it("waits for a leader, but fails on a closed port or full memory", async (t) => {
     await assert.rejects(new Client(`127.0.0.1:${await freePort()}`, { timeout: 200 }).lock("x"), Unavailable);
     await assert.rejects(new Client((await scripted(t, problem(507, "memory-full"))).address).lock("x"), MemoryFull);
     const leaderless = await scripted(t, problem(503, "no-leader"));
@@ -167,7 +167,7 @@ describe("locks and leases", LIMIT, () => {
     assert.deepEqual([await db.count("lock/ends/"), /Overflow/.test(stderr)], [0, false]);
   });
 
-  it("gives the counter of a rate limit a missing TTL", async () => {
+  it("sets a TTL on a rate limit's counter that has none", async () => {
     await db.set("rate/ada", 1);
     assert.deepEqual([await db.rateLimit("ada", 2, "1h"), await db.rateLimit("ada", 2, "9h")], [true, false]);
     const { ttl } = await db.getItem("rate/ada");

@@ -71,7 +71,7 @@ describe("a cluster that is created again", LIMIT, () => {
       }
   });
 
-  it("lets holders lose, and a standby go on", async () => {
+  it("ends the term of the old leader, and elects the standby", async () => {
     const leader = await db.election("y", "first", { ttl: "6s" });
     const standby = db.election("y", "standby", { ttl: "10m" });
     await waitUntil(async () => (await other.count("election/y/")) === 2, "the standby waits");

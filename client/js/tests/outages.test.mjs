@@ -12,7 +12,7 @@ describe("three nodes that fail", LIMIT, () => {
   });
   after(() => cluster.stop());
 
-  it("applies each write once, and shows it once, while the leader is killed", async () => {
+  it("applies each write once, and reports it once to a watch, while the leader is killed", async () => {
     const { leader } = await db.cluster();
     const first = cluster.nodes.find((node) => node.id === leader);
     const client = cluster.connect({}, [first.address, ...cluster.addresses.filter((one) => one !== first.address)]);
@@ -28,7 +28,7 @@ describe("three nodes that fail", LIMIT, () => {
     await first.start();
   });
 
-  it("gets past a frozen node", async (t) => {
+  it("fails over from a frozen node", async (t) => {
     const client = cluster.connect({ timeout: "5m" });
     const lock = await client.lock("frozen");
     cluster.nodes[0].process.kill("SIGSTOP");

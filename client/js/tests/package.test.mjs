@@ -68,12 +68,12 @@ describe("the package, in an empty project", LIMIT, () => {
     assert.match(await run(project, process.execPath, "example.mjs"), /user\/1 \{ name: 'Ada'.*\nfaq\/1/s);
   });
 
-  it("can be required", async () => {
+  it("can be loaded with require()", async () => {
     const script = `require("troupe/instantsearch"); new (require("troupe").Client)("${cluster.addresses[0]}").incr("n", 5).then(console.log)`;
     assert.match(await run(project, process.execPath, "-e", script), /5/);
   });
 
-  it("has types", async () => {
+  it("has type declarations that compile in ES and CommonJS modules", async () => {
     const program = `import { Client, keyText } from "troupe";
       import { createSearchClient } from "troupe/instantsearch";
       export async function main(db = new Client()): Promise<string | undefined> {

@@ -20,7 +20,7 @@ describe("requests", LIMIT, () => {
     );
   });
 
-  it("counts the bytes of a name as its text in a rate limit", async (t) => {
+  it("uses the same rate limit key for a name as text and as bytes", async (t) => {
     const server = await scripted(t, json({}, 403));
     for (const name of ["é", Uint8Array.of(0xc3, 0xa9), Uint8Array.of(0xff)])
       await assert.rejects(new Client(server.address).rateLimit(name, 1, "1m"));
@@ -30,7 +30,7 @@ describe("requests", LIMIT, () => {
     );
   });
 
-  it("gives a key as text, unless that would be another key", () => {
+  it("decodes a key with keyText, and refuses bytes that are not UTF-8", () => {
     assert.deepEqual(["é", Buffer.from("\ufeffé")].map(keyText), ["é", "\ufeffé"]);
     assert.throws(() => keyText(Uint8Array.of(0xff)), { name: "InvalidRequest", message: /not text/ });
   });
@@ -49,7 +49,7 @@ describe("requests", LIMIT, () => {
     });
   });
 
-  it("names the format of an imported file, and says how far the import came", async (t) => {
+  it("sends the extension of an imported file, and reports how many items a failed import wrote", async (t) => {
     const server = await scripted(t, json({ type: "urn:troupe:problem:import-incomplete", written: 3 }, 500));
     const db = new Client(server.address);
     const file = Object.assign(new Blob(["1\t2"]), { name: "a.b.tsv.gz" });

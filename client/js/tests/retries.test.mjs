@@ -62,7 +62,7 @@ describe("retries", LIMIT, () => {
     await assert.rejects(new Client([`localhost:${await freePort()}`, full.address]).set("a", 1), MemoryFull);
   });
 
-  it("names a refusal rather than a node that is down", async (t) => {
+  it("reports the refusal of one node rather than the silence of the others", async (t) => {
     const nodes = [await scripted(t, problem(503, "no-leader")), await scripted(t, drop), await scripted(t, hang)];
     const db = new Client(
       nodes.map((one) => one.address),
@@ -71,7 +71,7 @@ describe("retries", LIMIT, () => {
     await assert.rejects(db.get("a"), { name: "Unavailable", problem: "no-leader" });
   });
 
-  it("never calls the outcome of a read unknown, nor a wrong path an absent key", async (t) => {
+  it("reports a lost read as Unavailable, and a 404 for a wrong path as NotFound", async (t) => {
     await assert.rejects(new Client((await scripted(t, drop)).address, { timeout: 200 }).get("a"), Unavailable);
     await assert.rejects(new Client((await scripted(t, json({}, 404))).address).get("a"), { name: "NotFound" });
   });
@@ -82,7 +82,7 @@ describe("retries", LIMIT, () => {
     assert.deepEqual(idempotencyKeys(server), [undefined, undefined]);
   });
 
-  it("drops the key when the cluster remembers no more, unless the write may have been applied", async (t) => {
+  it("drops the idempotency key on idempotency-full, unless the write may have been applied", async (t) => {
     const full = problem(503, "idempotency-full");
     const [fresh, doubtful] = [await scripted(t, full, written), await scripted(t, drop, full, written)];
     for (const server of [fresh, doubtful]) await new Client(server.address).set("a", 1);
@@ -90,7 +90,7 @@ describe("retries", LIMIT, () => {
     assert.deepEqual(idempotencyKeys(doubtful), Array(3).fill(idempotencyKeys(doubtful)[0]));
   });
 
-  it("never writes without a key in a browser", async (t) => {
+  it("never writes without an idempotency key in a browser", async (t) => {
     globalThis.location = { href: "http://localhost/" };
     t.after(() => delete globalThis.location);
     const server = await scripted(t, problem(503, "idempotency-full"), written);
@@ -99,7 +99,7 @@ describe("retries", LIMIT, () => {
     assert.throws(() => new Client(server.address, { idempotencyKeys: false }), InvalidRequest);
   });
 
-  it("leaves a frozen node long before its share of the timeout", async (t) => {
+  it("fails over from a frozen node long before the timeout", async (t) => {
     const frozen = Object.assign(await scripted(t, hang), { frozen: true });
     const db = new Client([frozen.address, (await scripted(t, written)).address], { timeout: "5m" });
     assert.equal(await db.set("a", 1, { signal: AbortSignal.timeout(30_000) }), 7);
@@ -110,7 +110,7 @@ describe("retries", LIMIT, () => {
     assert.equal(await new Client([slow.address, (await scripted(t, json({ revision: 8 }))).address]).set("a", 1), 7);
   });
 
-  it("ends with the reason of the signal, unless a write may have been applied", async (t) => {
+  it("rejects with the reason of the abort signal, unless a write may have been applied", async (t) => {
     const server = await scripted(t, hang);
     const db = new Client(server.address, { timeout: "5m" });
     const reason = new Error("enough");
@@ -131,7 +131,7 @@ describe("retries", LIMIT, () => {
     assert.deepEqual([...errors.slice(0, 3), errors[3].cause], Array(4).fill(reason));
   });
 
-  it("reads addresses", async () => {
+  it("turns node addresses into URLs, and refuses invalid addresses and options", async () => {
     for (const [address, url] of [
       ["db", "http://db:8000"],
       [" db:80 ", "http://db"],

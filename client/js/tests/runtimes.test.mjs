@@ -46,13 +46,13 @@ describe("runtimes", LIMIT, () => {
       assert.deepEqual(await play("everything", cluster.addresses[0]), worked);
     });
 
-    it(`${name} knows that a refused write was not applied`, async () => {
+    it(`${name} reports a write to a closed port as Unavailable`, async () => {
       const outcome = await play("write", `127.0.0.1:${await freePort()}`);
       assert.match(outcome, /^Unavailable/);
       assert.doesNotMatch(outcome, /cors_origins/);
     });
 
-    it(`${name} is in doubt if a node dies with the write`, async (t) => {
+    it(`${name} reports OutcomeUnknown if a node dies during a write`, async (t) => {
       for (const [scenario, ...earlier] of [["write"], ["writeAfterRead", json({})]]) {
         const node = await scripted(t, ...earlier, () => node.stop());
         assert.match(await play(scenario, node.address), /^OutcomeUnknown/, scenario);

@@ -44,7 +44,7 @@ describe("search", LIMIT, () => {
   const instant = async (indexName, params, options) =>
     (await createSearchClient(db, options).search([{ indexName, params }])).results[0];
 
-  it("marks matches by the indices of strings, and keeps 64 bits", async () => {
+  it("highlights matches at JavaScript string indices, and keeps 64-bit integers exact", async () => {
     const { hits, facets, facetStats } = await db.search("cafe", { facets: ["id", "price"], explain: true });
     assert.deepEqual(splitHighlight(hits[0].highlights[0]), ["😀 ", "Café", " table"]);
     assert.deepEqual(
@@ -83,7 +83,7 @@ describe("search", LIMIT, () => {
     await db.delete("v");
   });
 
-  it("names the place of a mistake", async () => {
+  it("reports the position of an error in a filter, and names an unknown option", async () => {
     await assert.rejects(
       db.search("a", { filter: "price<cheap" }),
       (error) => error instanceof BadSearch && error.part === "filter" && error.position[0] === 6,
@@ -104,7 +104,7 @@ describe("search", LIMIT, () => {
     await assert.rejects(db.collections.get("lamps"), NotFound);
   });
 
-  it("finds for InstantSearch what each value of a facet has counted", async () => {
+  it("gives InstantSearch as many hits for a facet value as the facet has counted", async () => {
     const { facets, nbHits } = await instant("l", { facets: ["the label"], hitsPerPage: 0 });
     assert.deepEqual(Object.keys(facets["the label"]).sort(), [...LABELS].sort());
     for (const [value, count] of Object.entries(facets["the label"])) {

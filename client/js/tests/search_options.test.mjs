@@ -32,7 +32,7 @@ describe("options of searches", LIMIT, () => {
   const facetHits = async (params, client = db, indexName = "s") =>
     (await createSearchClient(client).searchForFacetValues([{ indexName, params }]))[0].facetHits;
 
-  it("has groups, HTML values, and changes by filter", async () => {
+  it("groups hits, keeps the setting htmlText, and patches and deletes by filter", async () => {
     await db.collections.put("g", { htmlText: true });
     assert.equal((await db.collections.get("g")).htmlText, true);
     await db.bulkSet({ "g/1": { n: 1 }, "g/2": { n: 2 }, "g/3": { n: 3 } });
@@ -48,7 +48,7 @@ describe("options of searches", LIMIT, () => {
     assert.equal((await db.deleteWhere({ prefix: "g/", filter: "n>0" })).changed, 3);
   });
 
-  it("finds places", async () => {
+  it("finds points within a radius or a box", async () => {
     const near = await search("repair", { near: { lat: 48.17, lng: 11.58, radius: "5km" }, sort: "@distance" });
     assert.deepEqual([keys(near), Math.round(near.hits[0].distance)], [["s/2", "s/1"], 665]);
     assert.deepEqual(keys(await search("", { near: { field: "at", lat: 48.17, lng: 11.58, radius: 1000 } })), ["s/2"]);
@@ -67,13 +67,13 @@ describe("options of searches", LIMIT, () => {
     );
   });
 
-  it("has the exact range of large numbers", async () => {
+  it("returns exact facet statistics for 64-bit integers", async () => {
     const { facetStats } = await search("", { facets: ["id"] });
     assert.deepEqual(facetStats.id, { min: 5, max: 2n ** 63n - 1n, exactMax: 2n ** 63n - 1n });
     assert.deepEqual((await instant({ facets: ["id"] })).facets_stats.id, { min: 5, max: 2 ** 63 });
   });
 
-  it("finds nothing by the meaning of nonsense", async () => {
+  it("finds nothing for a nonsense query with minSimilarity auto", async () => {
     const byMeaning = { mode: "semantic", waitVectors: true };
     assert.equal((await search("zzqqxx", byMeaning)).total, 5);
     assert.equal((await search("zzqqxx", { ...byMeaning, minSimilarity: "auto" })).total, 0);
@@ -129,7 +129,7 @@ describe("options of searches", LIMIT, () => {
       assert.deepEqual(keys(await instant(circle, { mode, waitVectors: true })).sort(), ["s/1", "s/2"]);
   });
 
-  it("fills InstantSearch's map", async () => {
+  it("gives InstantSearch _geoloc, and filters by insideBoundingBox", async () => {
     assert.deepEqual(
       (await instant({})).hits.map((hit) => hit._geoloc),
       [STORES["s/1"].at, { lat: 48.1642, lng: 11.5822 }, { lat: 59.27, lng: 15.21 }, undefined, STORES["s/5"].at],
@@ -151,7 +151,7 @@ describe("options of searches", LIMIT, () => {
     assert.deepEqual([hits[0]._geoloc, hits[0]._rankingInfo], [to, { geoDistance: 0 }]);
   });
 
-  it("warns once of the places that nodes cannot search, and still answers", async () => {
+  it("warns once of an unsupported or invalid geo parameter, and still answers", async () => {
     const box = [50, 0, 60, 20];
     for (const [name, value] of [
       ["insidePolygon", [[1, 1, 2, 2, 3, 1]]],
@@ -175,7 +175,7 @@ describe("options of searches", LIMIT, () => {
     }
   });
 
-  it("leaves out the place for an index without points, and for an older node", async (t) => {
+  it("ignores aroundLatLng with a warning for an index without points, and for an older node", async (t) => {
     await db.set("plain/1", { name: "repair kit" });
     const warnings = [];
     const options = { onWarning: (message) => warnings.push(message) };
@@ -230,7 +230,7 @@ describe("options of searches", LIMIT, () => {
     assert.deepEqual(JSON.parse(old.requests[1].body).searches[0].facets, [{ field: "city", limit: 1000 }]);
   });
 
-  it("finds for InstantSearch what a facet has counted, with and without partial matches", async () => {
+  it("gives InstantSearch as many hits as a facet has counted, with and without partial matches", async () => {
     await db.collections.put("w", { embed: false });
     const sizeOf = (at) => (at < 2 ? "S" : "L");
     const names = { "red shoes": 11, "red hat": 5, "blue shoes": 5, "green coat": 40 };

@@ -35,7 +35,7 @@ describe("vectors", LIMIT, () => {
     await db.collections.delete("v", { dropVectors: true });
   });
 
-  it("reach an older node as lists, with the same key and values", async (t) => {
+  it("reach an older node as lists, with the same idempotency key and values", async (t) => {
     const old = await scripted(t, drop, onlyLists, written, json({ hits: [], total: 0, text_fallback: true }));
     const db = new Client(old.address);
     const value = { vector: PACKED };
@@ -48,7 +48,7 @@ describe("vectors", LIMIT, () => {
     assert.equal(old.requests[0].headers["idempotency-key"], old.requests[2].headers["idempotency-key"]);
   });
 
-  it("return to base64 for the result of a lost write", async (t) => {
+  it("are sent as base64 again if a lost write has taken the idempotency key", async (t) => {
     const newer = await scripted(t, drop, written);
     const old = await scripted(t, onlyLists, problem(422, "idempotency-conflict"));
     assert.equal(await new Client([newer.address, old.address]).bulkSet([["a", 1, filled(1)]]), 7);

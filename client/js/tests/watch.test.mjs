@@ -19,7 +19,7 @@ describe("watches", LIMIT, () => {
   });
   after(() => cluster.stop());
 
-  it("shows kinds, previous values and matches", async () => {
+  it("reports the kind, the previous value and the filter transition of each event", async () => {
     const watch = await db.watch("user/", { filter: "age>17", previous: true }).start();
     for (const age of [17, 18, 19]) await db.set("user/1", { age }, { ttl: age === 19 ? 50 : undefined });
     const events = await Promise.all([watch.next(), watch.next(), watch.next()]);
@@ -33,7 +33,7 @@ describe("watches", LIMIT, () => {
     );
   });
 
-  it("goes on after a break, and says where another watch can", async () => {
+  it("resumes after a break out of its loop, and exposes the last complete revision", async () => {
     const revision = await db.bulkSet({ "b/1": 1, "b/2": 2 });
     const watch = db.watch("b/", { fromRevision: revision, timeout: 0 });
     for await (const event of watch) if (event.key === "b/1") break;
@@ -43,7 +43,7 @@ describe("watches", LIMIT, () => {
     assert.deepEqual(await keysOf(watch), ["b/3"]);
   });
 
-  it("ends a step that waits when it is closed", async (t) => {
+  it("ends a pending next() when it is closed", async (t) => {
     const server = await scripted(t, hang);
     const watch = new Client(server.address, { timeout: "5m" }).watch();
     const events = all(watch);
@@ -52,7 +52,7 @@ describe("watches", LIMIT, () => {
     assert.deepEqual([await events, await all(watch)], [[], []]);
   });
 
-  it("learns where it begins before it waits, and goes on there at another node", async (t) => {
+  it("fetches its start revision before it waits, and resumes at another node without a gap", async (t) => {
     const [first, second] = [
       await scripted(t, changed(5), changed(6, "a"), drop),
       await scripted(t, changed(9), changed(10, "b")),
@@ -86,7 +86,7 @@ describe("watches", LIMIT, () => {
     assert.equal((await new Client(server.address).watch("", { fromRevision: 3, timeout: 1 }).next()).value.key, "a");
   });
 
-  it("says where to go on after a compaction", async (t) => {
+  it("throws Compacted with the revision to resume from", async (t) => {
     const server = await scripted(t, json({ type: "urn:troupe:problem:compacted", revision: 40 }, 410));
     const watch = new Client(server.address).watch("", { fromRevision: 1 });
     await assert.rejects(watch.next(), (error) => error instanceof Compacted && error.revision === 40);

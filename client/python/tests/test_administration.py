@@ -20,7 +20,7 @@ def test_the_warnings_about_a_role_are_logged(server, client, caplog):
     assert caplog.messages == ["one literal prefix"]
 
 
-def test_users_roles_and_tokens(server, client):
+def test_users_roles_and_tokens_are_listed_as_dataclasses(server, client):
     role = {"name": "r", "read": ["", {"base64": "/w=="}], "write": [], "cluster": ["monitor"]}
     times = dict.fromkeys(("created", "expires"), "2024-06-01T12:00:00Z")
     server.script += [
@@ -33,14 +33,14 @@ def test_users_roles_and_tokens(server, client):
     assert client.tokens() == [troupe.TokenInfo("1f", "ada", "login", NOON, NOON)]
 
 
-def test_the_status_of_a_backup(server, client):
+def test_backup_status_is_parsed_or_none_without_a_backup(server, client):
     backup = {"target": "/b", "restorable_time": "2024-06-01T12:00:00.250Z", "restorable_revision": 7}
     server.script += [answer(), answer(backup={**backup, "full_backup_time": None, "problem": "no space"})]
     assert client.backup_status() is None
     assert client.backup_status() == troupe.BackupStatus("/b", NOON.replace(microsecond=250_000), 7, None, "no space")
 
 
-def test_the_parameters_of_an_import(server, client, tmp_path):
+def test_import_file_sends_its_options_as_query_parameters(server, client, tmp_path):
     (tmp_path / "a.b.tsv.gz").write_bytes(b"12345")
     server.script += [answer(written=2), answer(written=0)]
     assert client.import_file(tmp_path / "a.b.tsv.gz", type=["a&b=text", "c=date"], sync=False) == {"written": 2}
@@ -55,7 +55,7 @@ def test_the_parameters_of_an_import(server, client, tmp_path):
         client.import_file(b"1,2", columns=["a,b"])
 
 
-def test_an_import_that_stops_says_how_far_it_came(server, client):
+def test_an_incomplete_import_reports_the_number_of_written_items(server, client):
     server.script.append(("answer", 500, {}, b'{"type":"urn:troupe:problem:import-incomplete","written":3}'))
     with pytest.raises(OutcomeUnknown) as stopped:
         client.import_file(b"id\n1")
@@ -74,6 +74,6 @@ def test_the_pages_of_a_search_come_from_one_node(server, second):
 
 
 @pytest.mark.parametrize("wrong", [{"limit": 0}, {"paged": False}, {"cursor": "c"}], ids=json.dumps)
-def test_what_pages_cannot_take(client, wrong):
+def test_search_pages_refuses_invalid_options(client, wrong):
     with pytest.raises(InvalidRequest, match=next(iter(wrong))):
         list(client.search_pages("lamp", **wrong))

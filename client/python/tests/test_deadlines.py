@@ -59,7 +59,7 @@ def test_a_watch_keeps_its_timeout_with_a_dead_node(connect, dead):
         list(db.watch("a", timeout=0.2))
 
 
-def test_a_candidate_keeps_its_timeout_when_the_cluster_stops_serving(connect, server):
+def test_a_lock_keeps_its_timeout_when_the_cluster_stops_serving(connect, server):
     server.script += [GRANTED, WRITTEN, queue(3, 7), *[unavailable("0.1")] * 1000]
     with connect(server.address, timeout=20) as db, early(), pytest.raises(NotAcquired, match="holder 3"):
         with db.lock("x", timeout=0.2):
@@ -93,7 +93,7 @@ def test_a_watch_reports_an_outage_that_would_hide_events(connect, server, optio
             list(db.watch("a", **options))
 
 
-def test_a_short_timeout_gets_past_a_frozen_node(connect, server, frozen):
+def test_a_watch_with_a_short_timeout_fails_over_from_a_frozen_node(connect, server, frozen):
     server.script.append(events(4, (4, [put("a", "x", 4)])))
     with connect(nodes=[frozen, server.address], timeout=20) as db:
         assert next(db.watch("a", from_revision=4, timeout=3)).revision == 4
@@ -123,7 +123,7 @@ def test_a_watch_with_a_timeout_of_zero_waits_for_a_slow_node(connect, server):
         assert len(list(watch)) == 1 and watch.revision == 9
 
 
-def test_a_resolver_that_hangs_does_not_hold_a_call(connect, monkeypatch):
+def test_a_call_times_out_if_name_resolution_hangs(connect, monkeypatch):
     finished = threading.Event()
 
     def hang(*_, **__):
@@ -158,7 +158,7 @@ def test_a_lock_is_taken_with_a_timeout_of_zero(client, server):
         assert lock.token == 7
 
 
-def test_a_candidate_waits_for_a_cluster_without_a_leader(connect, server):
+def test_a_lock_waits_while_the_cluster_has_no_leader(connect, server):
     """Each refusal takes up the whole time of one call."""
     refusal = unavailable("1")
     server.script += [refusal, GRANTED, refusal, WRITTEN, refusal, queue(7), answer({"deleted": 1})]
@@ -166,7 +166,7 @@ def test_a_candidate_waits_for_a_cluster_without_a_leader(connect, server):
         assert lock.token == 7 and not lock.lost
 
 
-def test_a_candidate_gives_up_its_place_in_a_replaced_cluster_at_once(client, server):
+def test_a_waiting_lock_queues_again_at_once_in_a_replaced_cluster(client, server):
     def of(cluster, step):
         return (*step[:2], {**step[2], "Troupe-Cluster-Id": cluster}, step[3])
 
@@ -179,7 +179,7 @@ def test_a_candidate_gives_up_its_place_in_a_replaced_cluster_at_once(client, se
     assert [method for method, _, _ in server.requests[2:5]] == ["GET", "DELETE", "POST"]
 
 
-def test_a_candidate_does_not_wait_for_a_wrong_address_or_for_memory(connect, server):
+def test_a_lock_fails_instead_of_waiting_on_a_closed_port_or_full_memory(connect, server):
     with connect("127.0.0.1", closed_port(), timeout=0.2) as db, pytest.raises(Unavailable), db.lock("x"):
         pass
     server.script.append(answer({"type": "urn:troupe:problem:memory-full"}, 507))
@@ -193,7 +193,7 @@ def test_a_watch_goes_on_when_its_first_long_poll_ends_in_a_refusal(connect, ser
         assert next(db.watch("a", from_revision=4)).revision == 4
 
 
-def test_progress_without_changes_is_no_event(client, server):
+def test_a_watch_yields_no_event_for_a_revision_without_changes(client, server):
     server.script += [events(6, (6, [])), events(7, (7, [put("a", "x", 7)]))]
     assert next(client.watch("a", from_revision=4)).revision == 7
     assert server.requests[1][1].endswith("from_revision=7")

@@ -34,7 +34,7 @@ def test_calls_reuse_and_replace_connections(run, server):
     run(use())
 
 
-def test_tls(run, certificate):
+def test_tls_works_only_with_a_trusted_certificate(run, certificate):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate)
     server = FakeServer(ssl_context=context)
@@ -54,7 +54,7 @@ def test_tls(run, certificate):
 
 
 @pytest.mark.parametrize("listening", [True, False])
-def test_a_task_ends_in_whichever_turn_of_the_loop_it_is_cancelled(run, server, listening):
+def test_a_watch_can_be_cancelled_at_any_iteration_of_the_event_loop(run, server, listening):
     async def watch(db):
         async for _ in db.watch("a"):
             pass

@@ -27,7 +27,7 @@ def kind(request):
     ("serach", "did you mean 'search'?", "did you mean 'search'?"),
     ("zadd", "its methods are add_member, backup_status, ", "its methods are add_member, backup_status, "),
 ])
-def test_an_unknown_method_leads_to_a_real_one(kind, name, blocking, asynchronous):
+def test_the_error_for_an_unknown_method_suggests_a_real_one(kind, name, blocking, asynchronous):
     with pytest.raises(AttributeError) as raised:
         getattr(kind(), name)
     hint = blocking if kind is DatabaseClient else asynchronous
@@ -68,7 +68,7 @@ def test_every_suggested_keyword_belongs_to_a_method_that_gives_hints(kind):
     (lambda db: type(db)(decode_responses=True), "its arguments are host, port, "),
     (lambda db: db.set("k"), "missing 1 required positional argument: 'value'$"),
 ])
-def test_a_wrong_argument_leads_to_a_real_one(kind, server, call, hint):
+def test_the_error_for_a_wrong_argument_suggests_a_real_one(kind, server, call, hint):
     with pytest.raises(TypeError, match=hint):
         asyncio.run(call(kind(server.address)))
     assert not server.requests
@@ -86,7 +86,7 @@ def test_a_client_can_be_probed_copied_and_mocked(kind):
     assert isinstance(double.set, mock.AsyncMock) == (kind is AsyncDatabaseClient)
 
 
-def test_a_subclass_keeps_the_error_of_its_property(kind):
+def test_hints_do_not_replace_the_attribute_error_of_a_subclass_property(kind):
     class Subclass(kind):
         @property
         def keys(self):
@@ -96,7 +96,7 @@ def test_a_subclass_keeps_the_error_of_its_property(kind):
         Subclass().keys
 
 
-def test_a_later_base_class_still_supplies_attributes(kind):
+def test_hints_do_not_hide_the_getattr_of_a_later_base_class(kind):
     class Fallback:
         def __getattr__(self, name):
             return name
@@ -104,7 +104,7 @@ def test_a_later_base_class_still_supplies_attributes(kind):
     assert type("Subclass", (kind, Fallback), {})().put == "put"
 
 
-def test_a_type_checker_still_finds_the_mistakes(tmp_path):
+def test_mypy_still_reports_unknown_methods_and_keywords(tmp_path):
     pytest.importorskip("mypy", reason="deploy/install-dependencies --tests installs mypy")
     program = "import troupe\n" + "".join(
         f"troupe.{kind}().put\nresult_of_{kind} = troupe.{kind}().set('k', 1, ex=1)\n"

@@ -20,7 +20,7 @@ def answer(**members):
 
 @NAMES
 @pytest.mark.parametrize("kind", ["lock", "election"])
-def test_the_key_of_a_candidate(server, client, kind, name, stored):
+def test_locks_and_elections_encode_their_name_like_a_key(server, client, kind, name, stored):
     server.script += [answer(lease=1, ttl_ms=60_000), REFUSED, answer(deleted=0)]
     with pytest.raises(Forbidden), getattr(client, kind)(name):
         pass
@@ -28,7 +28,7 @@ def test_the_key_of_a_candidate(server, client, kind, name, stored):
 
 
 @NAMES
-def test_the_keys_of_a_leader_and_a_rate_limit(server, client, name, stored):
+def test_leader_and_rate_limit_encode_their_name_like_a_key(server, client, name, stored):
     server.script += [answer(items=[]), REFUSED]
     assert client.leader(name) is None
     with pytest.raises(Forbidden):
@@ -37,7 +37,7 @@ def test_the_keys_of_a_leader_and_a_rate_limit(server, client, name, stored):
     assert paths == [f"/v1/kv?prefix=election%2F{stored}%2F", f"/v1/kv/rate%2F{stored}"]
 
 
-def test_a_token_and_fields_in_bytes(server, connect):
+def test_a_token_and_search_fields_may_be_bytes(server, connect):
     with connect(server.address, token=b"secret\n") as db:
         db.search("a", fields=[b"title"])
     assert server.requests[0][2]["Authorization"] == "Bearer secret" and server.searches[0]["fields"] == ["title"]

@@ -18,7 +18,7 @@ def answer(**body):
 
 
 @pytest.mark.parametrize("write", WRITES)
-def test_an_answer_without_the_previous_value(client, server, write):
+def test_an_answer_without_the_requested_previous_value_raises_server_error(client, server, write):
     call, operation, name, result = WRITES[write]
     server.script += [answer(**result), answer(succeeded=True, results=[{name: result}])]
     with pytest.raises(ServerError, match="previous value"):
@@ -28,7 +28,7 @@ def test_an_answer_without_the_previous_value(client, server, write):
 
 
 @pytest.mark.parametrize("write", WRITES)
-def test_a_retry_whose_result_was_not_remembered(client, server, write):
+def test_a_retry_whose_result_was_not_remembered_raises_result_lost(client, server, write):
     server.script += [("drop",), answer(deleted=None, truncated=True)]
     with pytest.raises(ResultLost) as caught:
         WRITES[write][0](client)

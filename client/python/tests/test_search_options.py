@@ -46,7 +46,7 @@ def keys(result):
     return [hit.key for hit in result]
 
 
-def test_places(db):
+def test_geo_search_filters_by_radius_or_box_and_sorts_by_distance(db):
     near = db.search("repair", collection="s", near=Near(48.17, 11.58, "5km"), sort="@distance")
     assert keys(near) == ["s/2", "s/1"]
     assert near.hits[0].distance == pytest.approx(665, abs=2)
@@ -68,12 +68,12 @@ def test_boosts_are_explained(db):
     assert best.explanation["boosts"] == [{"boost": "city=Zürich^3", "factor": 3}]
 
 
-def test_alphabetical_order(db):
+def test_sorting_follows_the_collation(db):
     assert keys(db.search(collection="s", sort="city", collation="en")) == ["s/2", "s/1", "s/3", "s/4"]
     assert keys(db.search(collection="s", sort="city", collation="sv")) == ["s/2", "s/1", "s/4", "s/3"]
 
 
-def test_nonsense_finds_nothing_by_meaning(db):
+def test_automatic_min_similarity_finds_nothing_for_a_nonsense_query(db):
     def found(q, **options):
         return keys(db.search(q, collection="s", mode="semantic", wait_vectors=True, **options))
 
@@ -89,7 +89,7 @@ def test_facet_values_are_searched_and_ranges_are_exact(db):
     assert result.facet_stats["id"] == FacetRange(-(2**53) - 1, 2**63 - 1)
 
 
-def test_settings_of_a_collection(db):
+def test_collection_settings_are_read_back_and_affect_searches(db):
     settings = {
         "geo": ["at"],
         "html": ["about"],
@@ -108,7 +108,7 @@ def test_settings_of_a_collection(db):
     db.remove_collection("r")
 
 
-def test_older_nodes_get_no_new_settings_and_need_not_show_them(client, server):
+def test_collection_settings_work_with_an_older_node_that_lacks_the_new_ones(client, server):
     shown = {
         "name": "s", "prefix": "s/", "index": True, "fields": [], "embed": True, "language": None, "synonyms": [],
         "tie_break": None, "documents": 0, "vectors": 0, "ready": True, "progress": 1, "memory_bytes": 0,
@@ -127,7 +127,7 @@ def test_older_nodes_get_no_new_settings_and_need_not_show_them(client, server):
     assert json.loads(sent[-1]).keys() <= shown.keys()
 
 
-def test_a_string_is_no_list(client, server):
+def test_a_string_is_refused_where_a_list_is_expected(client, server):
     with pytest.raises(InvalidRequest, match="boost"):
         client.search("x", boost="sold^2")
     for wrong in ({"geo": "at"}, {"rules": [Rule("x", pin="s/1")]}, {"rules": ["x"]}):
@@ -136,7 +136,7 @@ def test_a_string_is_no_list(client, server):
     assert server.requests == []
 
 
-def test_groups_and_html_values(db):
+def test_grouped_hits_and_the_html_text_setting_are_returned(db):
     db.put_collection("g", html_text=True)
     db.bulk_set((f"g/{number}", {"model": "tent"}) for number in range(3))
     found = db.search("tent", collection="g", mode="hybrid", relevant_after_filter=True, distinct="model", group_size=2)
@@ -144,7 +144,7 @@ def test_groups_and_html_values(db):
     assert (found.counts_cut, db.collection("g").html_text) == (False, True)
 
 
-def test_passages_and_long_lists(db):
+def test_a_search_takes_lists_of_ten_thousand_and_returns_passages(db):
     others = [f"other{number}" for number in range(9_999)]
     (hit,) = db.search("mend", collection="s", mode="hybrid", passages=2, ef=50, wait_vectors=True,
                        keys=["s/4", *others], filter=f"city IN [Zürich, {', '.join(others)}]")
@@ -152,7 +152,7 @@ def test_passages_and_long_lists(db):
     assert db.search("repair", keys=[]).total == 0
 
 
-def test_a_collection_with_the_vectors_of_clients(db):
+def test_client_vectors_are_stored_searched_and_dropped_only_on_request(db):
     near, far, odd = [0.1] * 16, [-0.5] * 16, b"v/\xff"
     db.put_collection("v", client_vectors={"dimension": 16})
     db.bulk_set({odd: "a", "v/2": "b"}, vectors={odd: near, "v/2": [far, [1] * 16]})

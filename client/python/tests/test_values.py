@@ -31,13 +31,13 @@ class Line:
     ],
     ids=repr,
 )
-def test_the_json_form_is_the_same_by_each_route(server, client, value, stored):
+def test_set_and_bulk_set_store_the_same_json(server, client, value, stored):
     client.set("a", value)
     client.bulk_set({"b": value})
     assert server.values["a"] == server.values["b"] == (values.JSON, stored.encode())
 
 
-def test_a_patch_by_filter_has_the_json_forms(server, client, monkeypatch):
+def test_patch_where_encodes_a_date_as_json(server, client, monkeypatch):
     bodies, post = [], protocol.post
     monkeypatch.setattr(protocol, "post", lambda to, body, **more: bodies.append(body) or post(to, body, **more))
     server.script.append(("answer", 200, {}, json.dumps(dataclasses.asdict(troupe.WhereResult())).encode()))
@@ -57,12 +57,12 @@ def test_a_patch_by_filter_has_the_json_forms(server, client, monkeypatch):
     ],
     ids=repr,
 )
-def test_what_has_no_exact_json_form_is_refused(value, cause):
+def test_a_value_without_an_exact_json_form_is_refused(value, cause):
     with pytest.raises(InvalidRequest, match=cause):
         values.encode(value)
 
 
-def test_a_key_as_text():
+def test_key_text_decodes_utf8_and_refuses_other_bytes():
     assert troupe.key_text("é") == troupe.key_text("é".encode()) == "é"
     with pytest.raises(InvalidRequest, match="not text"):
         troupe.key_text(b"\xff")

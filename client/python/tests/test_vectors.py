@@ -31,7 +31,7 @@ def test_arrays_of_any_layout_are_packed(client, server):
         client.search(vector=matrix)
 
 
-def test_an_older_node_gets_lists_and_unchanged_values(client, server):
+def test_an_older_node_gets_vectors_as_lists_and_values_unchanged(client, server):
     server.script.append(ONLY_LISTS)
     client.search(vector=VECTOR)
     value = {"vector": PACKED}
@@ -41,14 +41,14 @@ def test_an_older_node_gets_lists_and_unchanged_values(client, server):
     assert client.get("a") == client.get("b") == value
 
 
-def test_a_lost_write_keeps_its_key_as_lists(client, server):
+def test_a_retry_with_vectors_as_lists_keeps_its_idempotency_key(client, server):
     server.script.extend([("drop",), ONLY_LISTS])
     client.bulk_set({"a": 1}, vectors={"a": VECTOR})
     assert server.vectors == {"a": VECTOR}
     assert len({headers["Idempotency-Key"] for _, _, headers in server.requests}) == 1
 
 
-def test_a_newer_node_repeats_the_result_of_base64(connect, server, second):
+def test_a_retry_returns_to_base64_if_its_idempotency_key_is_taken(connect, server, second):
     server.script.append(("drop",))
     second.script.extend([ONLY_LISTS, KEY_IS_TAKEN])
     with connect(nodes=[server.address, second.address]) as db:
@@ -56,12 +56,12 @@ def test_a_newer_node_repeats_the_result_of_base64(connect, server, second):
     assert server.vectors == {"a": PACKED}
 
 
-def test_the_refusal_of_an_older_node_says_nothing_of_a_lost_write(client, server):
+def test_a_lost_write_stays_unknown_if_an_older_node_refuses_the_retry(client, server):
     server.script.extend([("drop",), refusal(400, 'unknown member "further_vectors"')])
     with pytest.raises(OutcomeUnknown):
         client.txn(success=[Put("a", 1), Txn(success=[Patch("b", {}, [[1], [2]])])])
 
 
-def test_a_fallback_to_words_is_told(client, server):
+def test_text_fallback_is_sent_and_reported_in_the_result(client, server):
     server.found["text_fallback"] = True
     assert client.search("a", mode="hybrid", text_fallback=True).text_fallback and server.searches[0]["text_fallback"]

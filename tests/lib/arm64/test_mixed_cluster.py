@@ -58,7 +58,7 @@ def nearest(node, text):
     return [hit["key"] for hit in read(node, f"/v1/search?mode=semantic&vectors=wait&limit=3&q={text}")["hits"]]
 
 
-def test_it_joins_leads_and_each_opens_the_others_data(arm64, tmp_path):
+def test_arm64_and_x86_nodes_form_a_cluster_and_read_each_others_data(arm64, tmp_path):
     with Cluster(tmp_path, settings=SETTINGS) as cluster:
         x86, other, arm = cluster.nodes
         arm.build = arm64
@@ -90,7 +90,7 @@ def test_it_joins_leads_and_each_opens_the_others_data(arm64, tmp_path):
         assert [item["key"] for item in what_it_has(node)[0]] == [item["key"] for item in expected[0]]
 
 
-def test_it_joins_a_running_cluster_by_a_snapshot(arm64, tmp_path):
+def test_an_arm64_node_joins_by_a_snapshot_from_an_x86_leader(arm64, tmp_path):
     settings = {**SETTINGS, "embedding": {}, "storage": {"segment_bytes": "16KiB", "snapshot_keep_entries": 0}}
     with Cluster(tmp_path, settings=settings) as cluster:
         x86, other, arm = cluster.start().nodes

@@ -37,7 +37,7 @@ def agent(cluster: Cluster, kind: str) -> Iterator[Callable[[str], str]]:
 
 
 @pytest.mark.parametrize("kind", ["blocking", "async"])
-def test_an_agent_remembers(tmp_path: Path, kind: str) -> None:
+def test_an_agent_keeps_its_memory_through_a_failover_and_its_own_restart(tmp_path: Path, kind: str) -> None:
     settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
     with Cluster(tmp_path, 3, settings) as cluster, DatabaseClient(nodes=cluster.addresses, timeout=60) as db:
         cluster.start()

@@ -7,7 +7,7 @@ import pytest
 
 
 @pytest.mark.parametrize("adapter, package", [("langchain", "langchain-core"), ("langgraph", "langgraph")])
-def test_without_the_library(adapter: str, package: str) -> None:
+def test_an_adapter_without_its_library_names_the_package_to_install(adapter: str, package: str) -> None:
     code = f"import troupe; print('imported'); import troupe.{adapter}"
     done = subprocess.run([sys.executable, "-S", "-c", code], capture_output=True, text=True, timeout=60, check=False)
     assert done.stdout == "imported\n"

@@ -11,7 +11,7 @@ from support.programs import CHECKOUT
 SUITE = [Path(sys.executable).with_name("node"), CHECKOUT / "tests/mcp/node_modules/.bin/conformance", "server"]
 
 
-def test_the_scenarios_pass(tmp_path: Path) -> None:
+def test_the_mcp_conformance_scenarios_pass(tmp_path: Path) -> None:
     with Cluster(tmp_path, 1, {"mcp": {"allow_writes": True}}) as cluster:
         url = cluster.start().nodes[0].url + "/mcp"
         for scenario in ("server-initialize", "ping", "tools-list", "dns-rebinding-protection"):

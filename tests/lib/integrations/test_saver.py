@@ -34,7 +34,7 @@ def saver(db: DatabaseClient, name: str) -> TroupeSaver:
     return TroupeSaver(db, f"{name}/")
 
 
-def test_history_and_a_fork(saver: TroupeSaver) -> None:
+def test_checkpoints_are_listed_newest_first_and_can_be_forked(saver: TroupeSaver) -> None:
     graph = graph_of(saver)
     for text in "ab":
         graph.invoke([text], thread(7))
@@ -46,7 +46,7 @@ def test_history_and_a_fork(saver: TroupeSaver) -> None:
     assert graph.get_state(history[0].config).values == ["a", "b"]
 
 
-def test_the_node_warns_of_nothing(db: DatabaseClient, name: str, caplog: pytest.LogCaptureFixture) -> None:
+def test_saving_causes_no_warning(db: DatabaseClient, name: str, caplog: pytest.LogCaptureFixture) -> None:
     caplog.set_level("INFO", "troupe")
     graph_of(TroupeSaver(db, f"{name}/", ttl="1h")).invoke(["Some words. " * 100], thread("t"))
     assert caplog.messages == []
@@ -64,7 +64,7 @@ def test_a_task_that_has_finished_is_not_run_again(saver: TroupeSaver) -> None:
     assert runs == [1]
 
 
-def test_async(saver: TroupeSaver) -> None:
+def test_the_async_methods_save_list_prune_and_delete_threads(saver: TroupeSaver) -> None:
     async def use() -> None:
         graph = graph_of(saver)
         await asyncio.gather(*(graph.ainvoke([n], thread(n)) for n in range(20)))
@@ -76,7 +76,7 @@ def test_async(saver: TroupeSaver) -> None:
     asyncio.run(use())
 
 
-def test_threads_stay_apart(saver: TroupeSaver) -> None:
+def test_threads_with_special_characters_in_their_ids_stay_separate(saver: TroupeSaver) -> None:
     graph = graph_of(saver)
     for text in AWKWARD:
         assert graph.invoke([text], thread(text)) == [text]
@@ -113,7 +113,7 @@ def test_a_deleted_thread_leaves_no_lease(db: DatabaseClient, name: str) -> None
 
 
 @pytest.mark.parametrize("mebibytes", [9, 30])
-def test_a_state_above_the_limit(saver: TroupeSaver, mebibytes: int) -> None:
+def test_too_large_a_state_is_refused_and_the_thread_stays_usable(saver: TroupeSaver, mebibytes: int) -> None:
     graph = graph_of(saver)
     graph.invoke(["small"], thread("t"))
     with pytest.raises(TooLarge, match="value_bytes"):
@@ -121,7 +121,7 @@ def test_a_state_above_the_limit(saver: TroupeSaver, mebibytes: int) -> None:
     assert graph.invoke(["again"], thread("t")) == ["small", "again"]
 
 
-def test_a_result_above_the_limit(saver: TroupeSaver) -> None:
+def test_too_large_a_task_result_is_refused_and_the_task_can_run_again(saver: TroupeSaver) -> None:
     results = [b"x" * 9 * 2**20, "shorter"]
     graph = graph_of(saver, read=lambda _: [results.pop(0)])
     with pytest.raises(TooLarge, match="value_bytes"):
@@ -129,7 +129,7 @@ def test_a_result_above_the_limit(saver: TroupeSaver) -> None:
     assert graph.invoke(None, thread("t")) == ["small", "shorter"]
 
 
-def test_a_thread_of_deltas_is_not_pruned(saver: TroupeSaver) -> None:
+def test_pruning_is_refused_while_a_delta_channel_needs_earlier_checkpoints(saver: TroupeSaver) -> None:
     graph_of(saver).invoke([], thread("t"))
     latest = saver.get_tuple(thread("t"))
     saver.put(latest.parent_config, latest.checkpoint, {"counters_since_delta_snapshot": {"messages": (1, 1)}}, {})
@@ -208,7 +208,7 @@ def test_pruning_keeps_only_the_chunks_in_use(db: DatabaseClient, name: str, sav
 
 @pytest.mark.parametrize("forks", [False, True])
 @pytest.mark.parametrize("interrupted", ["prune", "put"])
-def test_a_checkpoint_that_is_written_beside_pruning_keeps_its_chunks(
+def test_a_checkpoint_that_is_written_during_pruning_keeps_its_chunks(
     db: DatabaseClient, name: str, interrupted: str, forks: bool
 ) -> None:
     """One call runs whole before each request of the other in turn. The new checkpoint returns to an old value."""
@@ -234,7 +234,7 @@ def test_a_checkpoint_that_is_written_beside_pruning_keeps_its_chunks(
         assert savers["put"].get(thread("t"))["channel_values"]["v"] in (noise(1, 9000), noise(2, 9000))
 
 
-def test_a_thread_without_the_mark_keeps_whole_checkpoints(db: DatabaseClient, name: str, saver: TroupeSaver) -> None:
+def test_a_thread_in_the_format_of_0_5_0_is_not_chunked(db: DatabaseClient, name: str, saver: TroupeSaver) -> None:
     graph = graph_of(saver)
     graph.invoke(["small"], thread("t"))
     db.delete(f"{name}/t/chunked")  # This is now a thread as 0.5.0 writes it.
@@ -269,7 +269,7 @@ def test_a_turn_takes_few_requests(db: DatabaseClient, name: str) -> None:
         graph.invoke(["second"], thread("t"))
 
 
-def test_bad_input(db: DatabaseClient, saver: TroupeSaver) -> None:
+def test_invalid_arguments_are_refused_with_the_cause(db: DatabaseClient, saver: TroupeSaver) -> None:
     with pytest.raises(InvalidRequest, match="slash"):
         TroupeSaver(db, "threads")
     with pytest.raises(InvalidRequest, match="thread_id"):

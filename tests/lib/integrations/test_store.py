@@ -26,7 +26,7 @@ def keys(items: list[Any]) -> list[str]:
     return [item.key for item in items]
 
 
-def test_items(store: TroupeStore) -> None:
+def test_items_are_put_updated_listed_newest_first_and_deleted(store: TroupeStore) -> None:
     for key in "123":
         store.put(A, key, {"n": int(key), "none": None})
     first = store.get(A, "1")
@@ -40,7 +40,7 @@ def test_items(store: TroupeStore) -> None:
     assert store.get(A, "1") is None
 
 
-def test_text_stays_text(store: TroupeStore) -> None:
+def test_special_characters_work_in_namespaces_keys_and_filters(store: TroupeStore) -> None:
     for text in AWKWARD:
         store.put(("a", text), text, {"v": text})
     for text in AWKWARD:
@@ -49,7 +49,7 @@ def test_text_stays_text(store: TroupeStore) -> None:
     assert store.list_namespaces() == sorted(("a", text) for text in AWKWARD)
 
 
-def test_namespaces(store: TroupeStore) -> None:
+def test_namespaces_are_listed_by_prefix_suffix_and_depth(store: TroupeStore) -> None:
     for path in ("a", "a/b", "a/b/c", "a/bc", "d/b/c"):
         store.put(tuple(path.split("/")), "b", {})
     assert {one.namespace for one in store.search(("a", "b"))} == {("a", "b"), ("a", "b", "c")}
@@ -61,7 +61,7 @@ def test_namespaces(store: TroupeStore) -> None:
 @pytest.mark.parametrize("index, query", [
     (None, "peanut"), ({}, "Which food is dangerous?"), ({"fields": ["fact"]}, "Which food is dangerous?"),
 ])
-def test_the_node_searches(db: DatabaseClient, name: str, index: Any, query: str) -> None:
+def test_a_query_finds_the_indexed_items_of_a_namespace(db: DatabaseClient, name: str, index: Any, query: str) -> None:
     store = TroupeStore(db, name, index=index)
     store.put(A, "nuts", {"fact": "Allergic to\npeanuts"})
     store.put(A, "dog", {"fact": "Has a dog"})
@@ -73,7 +73,7 @@ def test_the_node_searches(db: DatabaseClient, name: str, index: Any, query: str
     assert len(store.search(A)) == 4
 
 
-def test_own_embeddings_and_async(db: DatabaseClient, name: str) -> None:
+def test_async_methods_search_with_a_custom_embedding_function(db: DatabaseClient, name: str) -> None:
     async def embed(texts: list[str]) -> list[list[float]]:
         return Letters().embed_documents(texts)
 
@@ -102,7 +102,7 @@ def test_reads_renew_the_ttl(db: DatabaseClient, name: str) -> None:
     assert keys(store.search(A)) == ["found", "got", "lasting"]
 
 
-def test_a_token_that_only_reads(tmp_path: Path) -> None:
+def test_a_read_only_token_needs_refresh_on_read_turned_off(tmp_path: Path) -> None:
     with Cluster(tmp_path, 1) as cluster:
         start_with_access_control(cluster)
         with DatabaseClient(nodes=cluster.addresses, token=cluster.token) as admin:
@@ -113,7 +113,7 @@ def test_a_token_that_only_reads(tmp_path: Path) -> None:
             assert keys(asyncio.run(TroupeStore(reader, "s", ttl={"refresh_on_read": False}).asearch(A))) == ["1"]
 
 
-def test_a_batch(store: TroupeStore) -> None:
+def test_a_batch_reads_before_it_writes_and_writes_nothing_if_invalid(store: TroupeStore) -> None:
     assert store.batch([PutOp(A, "1", {"n": 1}), GetOp(A, "1"), PutOp(A, "1", {"n": 2})]) == [None] * 3
     for bad, cause in [(PutOp(A, "2", {"n": object()}), "object"), (PutOp(A, "2", {}, ttl="5m"), "minutes"),
                        (PutOp(A, "2", {}, index="n"), "list"), (PutOp("users", "2", {}), "tuple")]:
@@ -137,7 +137,7 @@ def test_a_batch_may_be_larger_than_a_transaction(db: DatabaseClient, name: str)
     assert all(store.batch([GetOp(A, str(n)) for n in range(7)]))
 
 
-def test_a_listing_has_large_items_and_no_keys_of_other_programs(
+def test_a_listing_includes_large_items_and_skips_keys_of_other_programs(
     db: DatabaseClient, name: str, store: TroupeStore
 ) -> None:
     for key, size in (("first", 1), ("large", 600_000), ("last", 1)):
@@ -155,7 +155,7 @@ def test_a_listing_has_large_items_and_no_keys_of_other_programs(
     assert store.get(A, "text").value == {}
 
 
-def test_a_listing_goes_beyond_the_results_of_a_search(store: TroupeStore) -> None:
+def test_a_listing_returns_more_than_ten_thousand_items(store: TroupeStore) -> None:
     store.batch([PutOp(A, f"{n:05}", {"n": n, "tags": [n % 5000, "x"]}) for n in range(10_050)])
     everything = keys(store.search(A, limit=20_000))
     assert len(set(everything)) == 10_050
@@ -173,7 +173,7 @@ def test_without_an_index_a_query_finds_all(db: DatabaseClient, name: str) -> No
 
 
 @pytest.mark.parametrize("index", [None, {}])
-def test_any_message_is_a_query(db: DatabaseClient, name: str, index: Any) -> None:
+def test_very_long_or_unusual_text_is_accepted_as_a_query(db: DatabaseClient, name: str, index: Any) -> None:
     store = TroupeStore(db, name, index=index)
     store.put(A, "nuts", {"fact": "Allergic to peanuts"})
     pasted = " ".join(f"wört{n}" for n in range(20_000))
@@ -184,6 +184,6 @@ def test_any_message_is_a_query(db: DatabaseClient, name: str, index: Any) -> No
 
 
 @pytest.mark.parametrize("options", [{"index": {"dims": 3}}, {"index": {"field": []}}, {"ttl": {"ttl": 1}}, {"ttl": 5}])
-def test_bad_options(db: DatabaseClient, options: dict[str, Any]) -> None:
+def test_an_invalid_option_is_named_in_the_error(db: DatabaseClient, options: dict[str, Any]) -> None:
     with pytest.raises(InvalidRequest, match=next(iter(options))):
         TroupeStore(db, **options)

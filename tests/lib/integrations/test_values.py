@@ -28,7 +28,7 @@ class OldOrder(pydantic.v1.BaseModel):
     ({"a": numpy.int8(-1), "b": numpy.bool_(True), "c": numpy.float32(0.5)}, {"a": -1, "b": True, "c": 0.5}),
     (numpy.arange(4).reshape(2, 2), [[0, 1], [2, 3]]),
 ])
-def test_they_are_stored_as_json(db: DatabaseClient, name: str, value: Any, stored: Any) -> None:
+def test_pydantic_and_numpy_values_are_stored_as_json(db: DatabaseClient, name: str, value: Any, stored: Any) -> None:
     db.set(f"{name}/1", value)
     db.bulk_set({f"{name}/2": value})
     assert [found for _, found in db.scan(name)] == [stored] * 2
@@ -38,10 +38,10 @@ def test_they_are_stored_as_json(db: DatabaseClient, name: str, value: Any, stor
     Order(day="2024-06-01", tags=set(), note=object()), numpy.datetime64(1, "ns"), numpy.float32("nan"),
     numpy.longdouble(1), numpy.array([1j]),
 ], ids=repr)
-def test_what_json_lacks_is_refused(db: DatabaseClient, name: str, value: Any) -> None:
+def test_a_value_without_a_json_form_is_refused(db: DatabaseClient, name: str, value: Any) -> None:
     with pytest.raises(InvalidRequest, match="JSON"):
         db.set(name, value)
 
 
-def test_an_integer_of_numpy_is_a_whole_number(db: DatabaseClient, name: str) -> None:
+def test_incr_accepts_a_numpy_integer(db: DatabaseClient, name: str) -> None:
     assert db.incr(name, numpy.int64(2)) == 2

@@ -34,7 +34,7 @@ def test_documents_are_added_replaced_and_deleted(store: TroupeVectorStore) -> N
     assert ids(store.similarity_search_by_vector([0, 1, 0])) == ["1"]
 
 
-def test_async(db: DatabaseClient, name: str) -> None:
+def test_the_async_methods_add_search_and_delete_documents(db: DatabaseClient, name: str) -> None:
     async def use() -> None:
         documents = [Document("x", id="1"), Document("y", id="2")]
         store = await TroupeVectorStore.afrom_documents(documents, Letters(), db=db, collection=name)
@@ -48,7 +48,7 @@ def test_async(db: DatabaseClient, name: str) -> None:
     asyncio.run(use())
 
 
-def test_scores_and_diversity(store: TroupeVectorStore) -> None:
+def test_scores_are_cosines_and_mmr_prefers_diverse_documents(store: TroupeVectorStore) -> None:
     store.add_texts(["xxxxy", "xxxxxy", "xz"], ids=["near", "nearest", "other"])
     scores = [score for _, score in store.similarity_search_with_score("x")]
     assert scores == pytest.approx([5 / 26**0.5, 4 / 17**0.5, 0.5**0.5], abs=0.01)
@@ -56,14 +56,14 @@ def test_scores_and_diversity(store: TroupeVectorStore) -> None:
     assert ids(store.max_marginal_relevance_search_by_vector([1, 0, 0], k=2, lambda_mult=0.3)) == ["nearest", "other"]
 
 
-def test_hybrid_search_with_own_vectors(store: TroupeVectorStore) -> None:
+def test_hybrid_search_combines_words_with_custom_embeddings(store: TroupeVectorStore) -> None:
     store.add_texts(["x", "xxy part 4711"], ids=["near", "named"])
     assert ids(store.similarity_search("xx 4711", k=1)) == ["near"]
     ((document, score),) = store.similarity_search_with_relevance_scores("xx 4711", k=1, mode="hybrid", text_weight=3)
     assert document.id == "named" and 0 < score < 1
 
 
-def test_the_model_of_the_node(db: DatabaseClient, name: str) -> None:
+def test_without_custom_embeddings_the_model_of_the_node_is_used(db: DatabaseClient, name: str) -> None:
     texts = ["How do I reset my password?", "How can I reset my password?", "My account is locked.", ""]
     store = TroupeVectorStore.from_texts(texts, ids=["1", "2", "3", "4"], db=db, collection=name)
     assert ids(store.similarity_search("blocked user " * 1000, k=1)) == ["3"]
@@ -71,19 +71,19 @@ def test_the_model_of_the_node(db: DatabaseClient, name: str) -> None:
     assert ids(store.max_marginal_relevance_search("forgot my login", k=2))[1] == "3"
 
 
-def test_more_than_a_page(store: TroupeVectorStore) -> None:
+def test_a_search_returns_more_documents_than_fit_on_a_page(store: TroupeVectorStore) -> None:
     store.add_texts(["x" * (n % 30) + "y" * (n // 30) for n in range(1100)])
     assert len(set(ids(store.similarity_search("x", k=2000)))) == 1100
 
 
-def test_the_indexing_interface(store: TroupeVectorStore) -> None:
+def test_langchains_index_function_replaces_outdated_documents(store: TroupeVectorStore) -> None:
     records = InMemoryRecordManager("test")
     for text in "xy":
         index([Document(text)], records, store, cleanup="full", key_encoder="sha256")
     assert [document.page_content for document in store.similarity_search("x")] == ["y"]
 
 
-def test_text_stays_text(store: TroupeVectorStore) -> None:
+def test_special_characters_work_in_ids_metadata_and_filters(store: TroupeVectorStore) -> None:
     texts = [*AWKWARD, ""]
     store.add_texts(["x"] * len(texts), [{"v": text, f"{text}!": 1} for text in texts], ids=texts)
     assert ids(store.get_by_ids(texts)) == texts
@@ -107,7 +107,7 @@ def test_text_stays_text(store: TroupeVectorStore) -> None:
     ({"by": {"$eq": {"name": "Ada"}}}, "a"), ({"url": "é" * 150}, "a"), ({"url": "é" * 151}, ""),
     ({"url": {"$nin": ["é" * 150]}}, "bc"), ({"$or": [{"url": "é" * 150}, {"n": 2.5}]}, "ab"),
 ])
-def test_filters(store: TroupeVectorStore, filter: Any, found: str) -> None:
+def test_search_and_delete_match_the_same_documents(store: TroupeVectorStore, filter: Any, found: str) -> None:
     metadatas = [{"n": 1, "ok": True, "by": {"name": "Ada"}, "day": "2024-05-31", "url": "é" * 150},
                  {"n": 2.5, "ok": False, "tags": ["red", "big"], "day": "2024-06-01T08:00:00Z"},
                  {"n": "1", "tags": [], "parts": [{"size": 1}, {"size": 2}]}]
@@ -118,7 +118,7 @@ def test_filters(store: TroupeVectorStore, filter: Any, found: str) -> None:
         assert ids(store.get_by_ids(list("abc"))) == [one for one in "abc" if one not in found]
 
 
-def test_a_filter_deletes_also_what_is_too_large_for_the_index(store: TroupeVectorStore) -> None:
+def test_delete_by_filter_includes_documents_too_large_for_the_index(store: TroupeVectorStore) -> None:
     assert store.delete(filter={"source": "a"})
     store.add_texts(["x", "y", "z"], [{"source": source} for source in "abc"], ids=[1, 2, 3])
     for filter in ({"source": "a"}, 'metadata.source="b"'):
@@ -138,7 +138,7 @@ def test_a_filter_deletes_also_what_is_too_large_for_the_index(store: TroupeVect
     ({"u": [1, "1"]}, {"u": "1"}, {"u": {"$nin": [1]}}),
     ({"u": "1"}, {"u": [1, "1"]}, {"u": {"$in": [*range(100)]}}),
 ], ids=["wide", "large", "mixed", "many"])
-def test_a_deletion_tests_each_value(store: TroupeVectorStore, kept: Any, deleted: Any, filter: Any) -> None:
+def test_delete_by_filter_is_exact(store: TroupeVectorStore, kept: Any, deleted: Any, filter: Any) -> None:
     store.add_texts(["x", "y"], [kept, deleted], ids=["kept", "deleted"])
     with pytest.raises(InvalidRequest, match="no document has the field 'v'"):
         store.delete(filter={"v": {"$ne": 1}})
@@ -167,7 +167,7 @@ def test_a_threshold_leaves_out_lower_scores(store: TroupeVectorStore) -> None:
     ({"$or": []}, "at least one"), ({"n": {"$gt": "cheap"}}, "number"), (len, "is a dict"),
     ({"$gt": 1}, "needs a field"),
 ])
-def test_bad_filters(store: TroupeVectorStore, filter: Any, cause: str) -> None:
+def test_an_invalid_filter_is_refused_with_the_cause(store: TroupeVectorStore, filter: Any, cause: str) -> None:
     with pytest.raises(InvalidRequest, match=cause):
         store.similarity_search("x", filter=filter)
 

@@ -36,7 +36,7 @@ def play(cluster):
 
 @pytest.fixture(scope="module")
 def data(cluster):
-    """That of deploy/quickstart."""
+    """Loads the sample data of deploy/quickstart."""
     cli = Cli(peers(cluster))
     cli.ok("bulk", str(CHECKOUT / "examples" / "help-centre.json"))
     assert cli("import", str(CHECKOUT / "examples" / "products.csv"), "--prefix", "products/")[0] == 0
@@ -65,7 +65,7 @@ def test_console_files_are_small_cacheable_and_have_a_content_security_policy(cl
     assert 20_000 < sent <= 150_000
 
 
-# Before there is data.
+# This test must run before the fixture `data` fills the cluster.
 def test_an_empty_cluster_says_how_to_import(play):
     play("emptyCluster")
 

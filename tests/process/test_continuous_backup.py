@@ -21,7 +21,7 @@ def backup_of(cluster):
 
 
 def wait_archived(cluster):
-    """Until everything up to now can be restored."""
+    """Waits until everything up to now can be restored."""
     since = now()
     wait_until(lambda: (backup_of(cluster)["restorable_time"] or "") > since, 30, lambda: backup_of(cluster))
 

@@ -159,7 +159,7 @@ def test_damage_while_a_node_is_running_is_harmless_or_reported(make_cluster, tm
         HARMS[harm](dice.choice(KINDS[kind](node)), dice)
         cases.append((node, values, kind, harm))
     for node, values, kind, harm in cases:
-        with contextlib.suppress(AssertionError):  # some bits mean nothing
+        with contextlib.suppress(AssertionError):  # damage to unused bits is not reported
             wait_until(lambda: "DAMAGED" in node.log_path.read_text(), 0 if kind == "others" else 30, "the check")
         was_reported = "DAMAGED" in node.log_path.read_text()
         if kind != "values" or harm == "remove":

@@ -1,4 +1,4 @@
-"""What etcd's clients can make a node hold."""
+"""The memory that etcd's clients can make a node use is bounded."""
 
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -77,7 +77,7 @@ def test_small_requests_that_decode_to_many_objects_use_bounded_memory(node, par
     all_sent = threading.Barrier(25)
 
     def request():
-        """The node decodes it when it has ended, and all end together."""
+        """The node decodes a request when its stream ends, so all streams end together."""
         yield part * count
         all_sent.wait(TIMEOUT)
 

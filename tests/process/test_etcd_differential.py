@@ -60,7 +60,7 @@ class Side:
         return without_ids(as_json(self._renewals.send(**fields).next()))
 
     def new_events(self, revision):
-        """Of all keys, since the last call."""
+        """Returns the events of all keys since the last call."""
         stream = self._history
         stream.wait(lambda: revision == 1 or stream.messages[-1].header.revision >= revision, f"revision {revision}")
         messages, self._taken = stream.messages[self._taken:], len(stream.messages)
@@ -73,7 +73,7 @@ class Side:
         return next(filter(answered_by, self._shared.messages[before:]))
 
     def open_watch(self, number, fields, over_json):
-        """The first message."""
+        """Opens a watch, and returns its first message."""
         create = {**fields, "watch_id": number}
         if not over_json:
             return without_ids(as_json(self._ask(lambda message: message.created, create_request=create)))
@@ -201,7 +201,7 @@ def test_answers_and_events_are_those_of_etcd(tmp_path, make_cluster):
 
 
 def test_control_a_value_that_differs_from_etcd_is_detected(tmp_path, make_cluster):
-    """The control."""
+    """Shows that the comparison with etcd can fail."""
     with comparison(tmp_path / "etcd", make_cluster(size=1, etcd=True).start().nodes[0]) as both:
         for side, value in zip(both.sides, (b"same", b"other")):
             side.client.Put(key=b"b", value=value)

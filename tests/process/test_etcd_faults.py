@@ -48,7 +48,7 @@ def faults_of(choose):
 
 
 def leader_of(node):
-    """Its own member id and that of its leader."""
+    """Returns the member id of the node and that of its leader."""
     with GrpcClient(node.etcd_address) as client:
         status = client.Status(timeout=2)
         return status.header.member_id, status.leader
@@ -157,7 +157,7 @@ def test_calls_and_streams_end_as_in_etcd(sides):
 
 
 def test_control_an_outcome_that_differs_from_etcd_is_detected(sides):
-    """The control."""
+    """Shows that the comparison with etcd can fail."""
     def a_value(s):
         yield s.at.call("Range", key=b"differs")
 

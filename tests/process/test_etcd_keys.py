@@ -133,7 +133,7 @@ def test_the_pages_of_a_range_are_of_one_revision(client):
 
 
 def test_a_result_above_16_mib_is_refused_except_for_a_plain_range(client):
-    """16 MiB. A range outside of a transaction has no such limit."""
+    """A transaction may return 16 MiB. A range outside of a transaction has no such limit."""
     written = [(b"huge/%02d" % number, bytes(1_000_000)) for number in range(20)]
     revision = client.put_all(written, each=1)
     span = prefix(b"huge/")

@@ -78,7 +78,7 @@ class Queue:
         later.cancel()
 
     def wait_for_the_follower(self):
-        """Until it has ended a later call of the same kind, and removed its key."""
+        """Waits until the follower has ended a later call of the same kind, and removed its key."""
         name = b"later-" + self.name
         self.client.Lock(name=name, lease=self.other)
         with self.caller.open(self.method, name=name, lease=self.own):

@@ -19,7 +19,7 @@ def cluster(tmp_path_factory):
 
 @pytest.fixture
 def clients(cluster):
-    """One for each node."""
+    """Provides one client for each node."""
     with contextlib.ExitStack() as stack:
         yield [stack.enter_context(GrpcClient(node.etcd_address)) for node in cluster.nodes]
 

@@ -140,7 +140,7 @@ def test_the_answers_are_those_of_etcd(name, make_cluster):
 
 
 def test_control_a_replay_on_etcd_differs_only_where_the_recording_was_changed(tmp_path):
-    """The control."""
+    """Shows that a replay can fail, and that the recording is what etcd answers."""
     _version, *lines = recording("patroni")
     watch, put = (next(line for line in lines if line["path"] == path) for path in ("/v3/watch", "/v3/kv/put"))
     put["answer"]["header"]["revision"] = "3"

@@ -106,7 +106,7 @@ def test_a_request_may_begin_like_http2_and_come_in_pieces(node):
     last = b"GET /version HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
     with socket.create_connection(("127.0.0.1", node.etcd_port), 30) as client:
         client.sendall(request[:1])
-        time.sleep(0.1)  # nothing happens
+        time.sleep(0.1)  # so that the node reads the first byte alone
         client.sendall(request[1:] + last)
         assert client.makefile("rb").read().count(b"HTTP/1.1 200 ") == 2
 

@@ -133,7 +133,7 @@ def test_a_watch_may_begin_at_the_revision_that_an_idle_cluster_has_compacted(ma
         with client.watch(key=b"idle", start_revision=newest) as stream:
             client.Put(key=b"idle")
             assert revisions(stream.events(2)) == [newest, newest + 1]
-        client.Compact(revision=newest - 1)  # comes too late, which is not its fault
+        client.Compact(revision=newest - 1)  # succeeds, although the node has already compacted this revision
 
 
 def test_an_idle_cluster_keeps_the_deletions_of_its_newest_revision(make_cluster):

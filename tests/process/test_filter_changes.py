@@ -100,7 +100,7 @@ def test_a_wrong_request_changes_nothing(cluster, db):
 
 def test_the_command_line_patches_and_deletes_by_filter(cluster, db):
     cli = Cli(peers(cluster))
-    patch = json.dumps({"note": "x" * 800}).encode()  # so that bytes end the batches
+    patch = json.dumps({"note": "x" * 800}).encode()  # so large that batches end at their limit of bytes
     assert cli.ok("patch", "--collection", "p", "--filter", "odd=true", stdin=patch) == b"1200 matched, 1200 patched\n"
     delete = ("del", "--prefix", "p/", "--filter")
     code, counted, said = cli(*delete, "has:note", "--dry-run", "--strict")

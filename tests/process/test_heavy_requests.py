@@ -1,4 +1,4 @@
-"""Large bodies and answers are converted beside the front end's loop, which the metric of the turns shows."""
+"""Large bodies and answers are converted off the front end's event loop, as the actors' metrics show."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""How much memory the history may take, and what tells that it was cut short."""
+"""The memory that the history may take, and the metric and the warning that report an early compaction."""
 
 import concurrent.futures
 import os

@@ -1,4 +1,4 @@
-"""Restores, watches and searches heed what the collection of a key implies."""
+"""Restores, watches and searches respect the settings of the collection that a key belongs to."""
 
 import base64
 

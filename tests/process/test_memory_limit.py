@@ -19,7 +19,7 @@ BYTES = {"Content-Type": "application/octet-stream"}
 
 
 def limited(mebibytes, **more):
-    """As in a container of this size, with default settings."""
+    """Returns the settings that a node has by default in a container of this size."""
     return {"limits": {"memory_limit_bytes": f"{mebibytes}MiB",
                        "memory_quota_bytes": f"{mebibytes * 3 // 4}MiB", **more}}
 
@@ -43,7 +43,7 @@ def assert_within(limit, *nodes):
 
 
 def set_limit(node, mebibytes):
-    """For its next start."""
+    """Sets the memory limit that the node has from its next start on."""
     text = node.cluster.config_path.read_text()
     text = re.sub(r'memory_limit_bytes = "\w+"', f'memory_limit_bytes = "{mebibytes}MiB"', text)
     node.config_path = node.cluster.folder / f"{node.id}.toml"

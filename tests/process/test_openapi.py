@@ -184,7 +184,7 @@ def members(api):
 
 
 def refusals(api):
-    """Those that every route has."""
+    """Provokes the refusals that every route has."""
     for template, path in api.description.document["paths"].items():
         for method, described in path.items():
             line = f"{method.upper()} {template.format(key='k', id='1', name='n')}"

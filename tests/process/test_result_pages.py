@@ -1,4 +1,4 @@
-"""What pages of results need, over HTTP, with the command line and with the Python client."""
+"""Distinct hits, facets, selected fields, highlights and multi-searches, over HTTP, the command line and Python."""
 
 import json
 

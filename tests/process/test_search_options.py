@@ -1,4 +1,4 @@
-"""Places, boosts, rules and their like over HTTP and on the command line, and the precision of the sample shop."""
+"""Geo search, boosts and other options over HTTP and on the command line, and the precision of the sample shop."""
 
 import json
 from urllib.parse import urlencode

@@ -97,7 +97,7 @@ def test_search_and_the_copy_button_work_without_another_host(site):
     browser = shutil.which("chromium")
     assert browser, "chromium is missing: deploy/install-dependencies --tests installs it"
     steps = page_examples.steps_of((CHECKOUT / "docs/guides/keys.md").read_text(encoding="utf-8"))
-    # One that goes on for several lines without a backslash, and has an answer.
+    # Choose a command that continues over several lines without a backslash, and has output.
     step = next(step for step in steps if re.search(r"[^\\]\n", step.command) and step.shown.strip("…\n"))
     handler = functools.partial(QuietHandler, directory=site)
     with MockServer(("127.0.0.1", 0), handler) as server:

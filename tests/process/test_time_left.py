@@ -47,7 +47,7 @@ def test_a_clean_restart_does_not_reset_the_ttl_of_a_key(make_cluster, size, at_
 
 
 def lease_left_ms(node, lease):
-    """By both routes that show it."""
+    """Returns the remaining time of the lease from both routes that show it."""
     (listed,) = [one for one in ask(node, None, "GET /v1/leases", status=200)["leases"] if one["lease"] == lease]
     return listed["remaining_ms"], ask(node, None, f"GET /v1/leases/{lease}", status=200)["remaining_ms"]
 

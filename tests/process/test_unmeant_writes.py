@@ -1,4 +1,4 @@
-"""A write that would ignore a restraint is refused, and one that was probably meant otherwise gets a warning."""
+"""A write with an unsupported condition or option is refused, and one that is probably a mistake gets a warning."""
 
 import pytest
 from support.access import ask, manage, new_user, start_with_access_control

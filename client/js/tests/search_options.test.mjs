@@ -1,4 +1,4 @@
-// Places, boosts, rules and alphabetical order, in the client and for InstantSearch.
+// Geo search, boosts, rules and alphabetical order, in the client and for InstantSearch.
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";

@@ -1,4 +1,4 @@
-"""The words of Redis, etcd and Meilisearch are refused with an error that shows troupe's way."""
+"""Methods and arguments of Redis, etcd and Meilisearch are refused with an error that shows troupe's equivalent."""
 
 import ast
 import asyncio

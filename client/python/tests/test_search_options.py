@@ -1,4 +1,4 @@
-"""Places, boosts, rules and alphabetical order, with a real node. TROUPE_BUILD_DIR selects the build."""
+"""Geo search, boosts, rules and alphabetical order, with a real node. TROUPE_BUILD_DIR selects the build."""
 
 import json
 import pathlib

@@ -19,14 +19,7 @@ show_etcdctl() {
 on_tour() { if $tour; then "$@"; else without_output "$@"; fi; }
 
 # Prints the name of the leader that the first node knows.
-leader_name() {
-  curl --silent --max-time 2 "http://${http[0]}/v1/cluster" | /usr/bin/python3 -c '
-import json, sys
-try:
-    print(json.load(sys.stdin).get("leader") or "")
-except ValueError:
-    pass'
-}
+leader_name() { curl --silent --max-time 2 "http://${http[0]}/v1/cluster" | cluster_facts leader; }
 
 # A slow machine needs longer for the vectors of an import than one search waits for them.
 wait_for_vectors() {
@@ -196,9 +189,7 @@ category_page() {
 access_control() (
   say "A token that may only read, on a fourth node; the cluster stays open for you (docs/operate/security.md)"
   directory=$(mktemp -d "$data/access.XXXXXX")
-  read -r port peer_port <<<"$(/usr/bin/python3 -c '
-import socket
-print(*[one.getsockname()[1] for one in [socket.create_server(("127.0.0.1", 0)) for _ in range(2)]])')"
+  read -r port peer_port <<<"$(cluster_facts two-free-ports)"
   printf '[[node]]\nid = "n4"\nhttp = "127.0.0.1:%s"\npeer = "127.0.0.1:%s"\ndata_dir = "%s"\n' \
     "$port" "$peer_port" "$directory/data" >"$directory/node.toml"
   echo "\$ $(basename "$server") --config $directory/node.toml --admin-token-file $directory/admin-token"

@@ -1,5 +1,6 @@
 #include "config/load.hpp"
 #include "config/schema.hpp"
+#include "config/text_keys.hpp"
 #include "config/toml_text.hpp"
 #include "config/units.hpp"
 
@@ -25,30 +26,44 @@ std::string toml_list(const std::vector<std::string>& texts) {
   std::string out;
   for (const auto& text : texts)
     out += (out.empty() ? "" : ", ") + toml_text(text);
-  return "[" + out + "]\n";
+  return "[" + out + "]";
 }
 
-std::string words_of(const search_settings& search) {
-  return "language = " + toml_text(search.language) + "\nsynonyms_key = " + toml_text(search.synonyms_key) +
-         "\ndefault_syntax = " + toml_text(to_string(search.default_syntax)) + "\n" +
-         (search.prefixes.empty() ? "# prefixes: all keys\n" : "prefixes = " + toml_list(search.prefixes));
+/// Returns the line of a key whose value the file writes as `value`, or nothing if it is empty and left out.
+std::string text_line(const text_key& row, const std::string& value) {
+  const bool is_empty = value == "\"\"" || value == "[]" || value == "{}";
+  const std::string key{row.key};
+  if (!is_empty || row.printing.if_empty == empty_value::printed) return key + " = " + value + "\n";
+  if (row.printing.if_empty == empty_value::explained)
+    return "# " + key + ": " + std::string{row.fallback} + "\n";
+  return {};
 }
 
-std::string words_of(const log_settings& log) {
-  return "level = " + toml_text(to_string(log.level)) + "\n" +
-         (log.file.empty() ? "# file: standard error\n" : "file = " + toml_text(log.file) + "\n");
+/// Returns the line of a key, or nothing if the key does not apply to these settings or is printed
+/// separately.
+std::string setting_line(const text_key& row, const settings& all) {
+  if (row.printing.only_if != nullptr && !row.printing.only_if(all)) return {};
+  if (const auto* text = std::get_if<single_text>(&row.form))
+    return text_line(row, toml_text(text->get(all)));
+  if (const auto* list = std::get_if<list_of_texts>(&row.form))
+    return text_line(row, toml_list(list->get(all)));
+  if (const auto* members = std::get_if<request_table>(&row.form))
+    return text_line(row, (all.embedding.*members->member).toml);
+  return {};
 }
 
-std::string words_of(const backup_target& to) {
-  std::string out;
-  for (const auto& key : backup_target_keys)
-    if (const auto& text = to.*key.member; !text.empty())
-      out.append(key.name) += " = " + toml_text(text) + "\n";
-  return out;
+/// Returns the lines of the texts and lists of a section.
+std::string texts_of(std::string_view section, const settings& all) {
+  std::string first;
+  std::string last;
+  for (const auto& row : text_keys())
+    if (row.section == section) (row.printing.last ? last : first) += setting_line(row, all);
+  return first + last;
 }
 
-/// The numbers and switches of all sections but [embedding], where only the keys of the provider are valid.
-std::string scalars_of(const settings& all) {
+/// Returns the sections that have numbers or switches, each with its texts first. [embedding] is left out,
+/// because only the keys of its provider are valid.
+std::string sections_of(const settings& all) {
   std::string out;
   std::string_view section;
   for (const auto& row : scalar_settings()) {
@@ -56,47 +71,18 @@ std::string scalars_of(const settings& all) {
     if (row.key == "value_cache_bytes" && !all.storage.values_on_disk) continue;
     if (row.section != section) {
       out.append("\n[").append(section = row.section).append("]\n");
-      if (section == "search") out += words_of(all.search);
-      if (section == "storage")
-        out += "values = " + toml_text(all.storage.values_on_disk ? "disk" : "memory") + "\n";
-      if (section == "log") out += words_of(all.log);
-      if (section == "backup") out += words_of(all.backup.to);
+      out += texts_of(section, all);
     }
     append_scalar(out, row, all);
   }
   return out;
 }
 
-/// People paste the description into bug reports.
-std::string without_password(const std::string& url) {
-  const auto at = url.rfind('@');
-  const auto colon = url.find(':', url.find("://") + 1);
-  return at == std::string::npos || colon > at ? url : url.substr(0, colon) + ":***" + url.substr(at);
-}
-
 std::string embedding_of(const std::string& alias, const embedding_settings& e) {
   using enum embedding_provider;
-  std::string out = "\n[" + model_section(alias) + "]\nprovider = " + toml_text(to_string(e.provider)) + "\n";
-  const auto text = [&](std::string_view key, std::string_view value) {
-    out.append(key).append(" = ").append(toml_text(value)) += '\n';
-  };
-  if (e.provider == builtin && e.model_dir.empty()) text("model_file", e.model_file);
-  if (!e.model_dir.empty()) text("model_dir", e.model_dir);
-  if (e.provider == http) text("url", e.url);
-  if (e.provider == http && !e.api_key_file.empty()) text("api_key_file", e.api_key_file);
-  if (!e.api_key_header.empty()) text("api_key_header", e.api_key_header);
-  if (!e.proxy.empty()) text("proxy", without_password(e.proxy));
-  if (!e.ca_file.empty()) text("ca_file", e.ca_file);
-  if (!e.query_prefix.empty()) text("query_prefix", e.query_prefix);
-  if (!e.document_prefix.empty()) text("document_prefix", e.document_prefix);
-  if (!e.query_members.empty()) out += "query_members = " + e.query_members.toml + "\n";
-  if (!e.document_members.empty()) out += "document_members = " + e.document_members.toml + "\n";
-  if (e.provider == client || e.provider == http) {
-    text("name", e.name);
-    text("metric", to_string(e.metric));
-  }
   settings all;
   all.embedding = e;
+  std::string out = "\n[" + model_section(alias) + "]\n" + texts_of("embedding", all);
   for (const auto& row : scalar_settings()) {
     const bool own = row.key == "threads" ? e.provider == builtin
                      : row.key == "replace"
@@ -107,9 +93,11 @@ std::string embedding_of(const std::string& alias, const embedding_settings& e) 
   return out;
 }
 
-std::string tls_table(const std::string& name, const tls_settings& tls, const std::string& ca_key) {
-  return "\n[" + name + "]\ncertificate = " + toml_text(tls.certificate) + "\nkey = " + toml_text(tls.key) +
-         "\n" + (tls.ca.empty() ? "" : ca_key + " = " + toml_text(tls.ca) + "\n");
+std::string tls_table(const std::string& section, const tls_settings& tls) {
+  std::string out = "\n[" + section + "]\n";
+  for (const auto& row : text_keys())
+    if (row.section == section) out += text_line(row, toml_text(tls.*std::get<tls_path>(row.form).member));
+  return out;
 }
 
 } // namespace
@@ -136,15 +124,14 @@ std::string describe(const node_config& config) {
   for (const auto& notice : config.notices)
     out += "# notice: " + notice + "\n";
   out += "\n[cluster]\nname = " + toml_text(config.cluster_name) + "\n";
-  out += scalars_of(config);
+  out += sections_of(config);
   for (const auto& [alias, model] : config.all_models())
     out += embedding_of(alias, model);
-  out += "\n[http]\nhosts = " + toml_list(config.gateway.hosts);
-  out += "cors_origins = " + toml_list(config.gateway.cors_origins);
-  if (config.gateway.tls) out += tls_table("http.tls", *config.gateway.tls, "client_ca");
-  if (config.etcd_port.tls) out += tls_table("etcd.tls", *config.etcd_port.tls, "client_ca");
-  if (config.client_tls) out += tls_table("client_tls", *config.client_tls, "ca");
-  out += config.tls ? tls_table("tls", *config.tls, "ca") : "\n# no [tls]: peers are on this machine\n";
+  out += "\n[http]\n" + texts_of("http", config);
+  if (config.gateway.tls) out += tls_table("http.tls", *config.gateway.tls);
+  if (config.etcd_port.tls) out += tls_table("etcd.tls", *config.etcd_port.tls);
+  if (config.client_tls) out += tls_table("client_tls", *config.client_tls);
+  out += config.tls ? tls_table("tls", *config.tls) : "\n# no [tls]: peers are on this machine\n";
   return out;
 }
 

@@ -3,9 +3,9 @@
 #include "command/access.hpp"
 #include "config/draft.hpp"
 #include "config/error_text.hpp"
-#include "config/origin.hpp"
 #include "config/read_file.hpp"
 #include "config/schema.hpp"
+#include "config/text_keys.hpp"
 #include "config/toml_values.hpp"
 #include "config/units.hpp"
 
@@ -111,80 +111,45 @@ private:
     }
   }
 
+  /// Calls use(key, name, value) for each known entry, where `name` is "section.key", and remembers the
+  /// entry's location for cross_check().
+  template <class Use>
+  void each_setting(std::string_view section, const toml::table& table, Use use) {
+    each_known(section, table, [&](std::string_view key, const toml::node& value) {
+      const auto name = std::string(section) + "." + std::string(key);
+      draft_.set_at.emplace(name, at(line_of(value), name));
+      use(key, name, value);
+    });
+  }
+
   void read_section(std::string_view section, const toml::table& table) {
     if (section == "tls") return read_tls("tls", table, draft_.shared.tls);
     if (section == "client_tls") return read_tls("client_tls", table, draft_.shared.client_tls);
     if (section == "embedding") return read_model("", table, draft_.shared);
-    each_known(section, table, [&](std::string_view key, const toml::node& value) {
-      const auto name = std::string(section) + "." + std::string(key);
-      const auto where = at(line_of(value), name);
-      draft_.set_at.emplace(name, where);
-      if (section == "cluster") {
-        parse_into(text_of(value, where), parse_name, where, draft_.cluster_name);
-      } else if (name == "log.level") {
-        parse_into(text_of(value, where), parse_log_level, where, draft_.shared.log.level);
-      } else if (name == "storage.values") {
-        parse_into(text_of(value, where), parse_values_on_disk, where, draft_.shared.storage.values_on_disk);
-      } else if (name == "log.file") {
-        parse_into(text_of(value, where), parse_path, where, draft_.shared.log.file);
+    each_setting(section, table, [&](std::string_view key, const std::string& name, const toml::node& value) {
+      if (name == "cluster.name") {
+        read_string(value, at(line_of(value), name), parse_name, draft_.cluster_name);
       } else if (name == "http.tls") {
         if (const auto* inner = table_of(value, name)) read_tls(name, *inner, draft_.shared.gateway.tls);
       } else if (name == "etcd.tls") {
         if (const auto* inner = table_of(value, name)) read_tls(name, *inner, draft_.shared.etcd_port.tls);
-      } else if (name == "http.cors_origins") {
-        read_texts(value, where, {name, http_settings::origins_max, "https://shop.example.com"}, parse_origin,
-                   draft_.shared.gateway.cors_origins);
-      } else if (section == "http") {
-        read_texts(value, where, {name, http_settings::hosts_max, "db.example.com"}, parse_http_host,
-                   draft_.shared.gateway.hosts);
-      } else if (section == "search" && read_search(key, value, where)) {
-        return;
-      } else if (const auto* row = std::ranges::find(backup_target_keys, key, &backup_target_key::name);
-                 section == "backup" && row != backup_target_keys.end()) {
-        parse_into(text_of(value, where), row->parse, where, draft_.shared.backup.to.*row->member);
       } else {
-        read_scalar(section, key, value, where, draft_.shared);
+        read_setting(section, key, name, value, draft_.shared);
       }
     });
-  }
-
-  /// Reads the keys of [search] that are not scalars; false for the others.
-  bool read_search(std::string_view key, const toml::node& value, const source_location& where) {
-    auto& search = draft_.shared.search;
-    if (key == "language")
-      parse_into(text_of(value, where), parse_language, where, search.language);
-    else if (key == "synonyms_key")
-      parse_into(text_of(value, where), parse_optional_key, where, search.synonyms_key);
-    else if (key == "default_syntax")
-      parse_into(text_of(value, where), parse_syntax, where, search.default_syntax);
-    else if (key == "prefixes")
-      read_prefixes(value, where);
-    else
-      return false;
-    return true;
-  }
-
-  void read_prefixes(const toml::node& value, const source_location& where) {
-    if (const auto* list = value.as_array(); list && list->empty())
-      return draft_.problems.add(where, "is empty; write an array of strings, such as [\"articles/\"]");
-    read_texts(value, where, {"search.prefixes", prefixes_max, "articles/"}, parse_prefix,
-               draft_.shared.search.prefixes);
   }
 
   /// Fills `into.embedding`, to which the rows of the schema refer.
   void read_model(const std::string& alias, const toml::table& table, settings& into) {
     const auto section = model_section(alias);
     draft_.set_at.emplace(section, at(line_of(table), section));
-    each_known(section, table, [&](std::string_view key, const toml::node& value) {
-      const auto name = section + "." + std::string(key);
-      const auto where = at(line_of(value), name);
-      draft_.set_at.emplace(name, where);
-      if (key == "models" && alias.empty())
-        read_named_models(value, where);
-      else if (key == "models")
-        draft_.problems.add(where, "does not belong here but in [embedding]");
-      else if (!read_embedding(key, value, where, into.embedding))
-        read_scalar("embedding", key, value, where, into);
+    each_setting(section, table, [&](std::string_view key, const std::string& name, const toml::node& value) {
+      if (key != "models")
+        read_setting("embedding", key, name, value, into);
+      else if (alias.empty())
+        read_named_models(value, at(line_of(value), name));
+      else
+        draft_.problems.add(at(line_of(value), name), "does not belong here but in [embedding]");
     });
   }
 
@@ -209,63 +174,29 @@ private:
     }
   }
 
-  /// Reads the keys of [embedding] that are not scalars; false for the others.
-  bool read_embedding(std::string_view key, const toml::node& value, const source_location& where,
-                      embedding_settings& embedding) {
-    const auto text = [&] { return text_of(value, where); };
-    if (key == "provider")
-      parse_into(text(), parse_provider, where, embedding.provider);
-    else if (key == "metric")
-      parse_into(text(), parse_metric, where, embedding.metric);
-    else if (key == "name")
-      parse_into(text(), parse_model_name, where, embedding.name);
-    else if (key == "model_file")
-      parse_into(text(), parse_path, where, embedding.model_file);
-    else if (key == "model_dir")
-      parse_into(text(), parse_path, where, embedding.model_dir);
-    else if (key == "api_key_file")
-      parse_into(text(), parse_path, where, embedding.api_key_file);
-    else if (key == "url")
-      parse_into(text(), parse_endpoint, where, embedding.url);
-    else if (key == "api_key_header")
-      parse_into(text(), parse_header_name, where, embedding.api_key_header);
-    else if (key == "proxy")
-      parse_into(text(), parse_proxy, where, embedding.proxy);
-    else if (key == "ca_file")
-      parse_into(text(), parse_path, where, embedding.ca_file);
-    else if (key == "query_prefix")
-      parse_into(text(), parse_text_prefix, where, embedding.query_prefix);
-    else if (key == "document_prefix")
-      parse_into(text(), parse_text_prefix, where, embedding.document_prefix);
-    else if (key == "query_members")
-      read_members(value, where, embedding.query_members);
-    else if (key == "document_members")
-      read_members(value, where, embedding.document_members);
-    else
-      return false;
-    return true;
+  /// Returns the required keys of a section that the table lacks.
+  static std::vector<std::string> missing_keys(std::string_view section, const toml::table& table) {
+    std::vector<std::string> missing;
+    for (const auto& row : text_keys())
+      if (row.section == section && row.is_required() && !table.contains(row.key))
+        missing.emplace_back(row.key);
+    return missing;
   }
 
   void read_tls(const std::string& section, const toml::table& table, std::optional<tls_settings>& into) {
     tls_settings tls;
     draft_.set_at.emplace(section, at(line_of(table), section));
-    bool complete = true;
-    each_known(section, table, [&](std::string_view key, const toml::node& value) {
-      const auto name = section + "." + std::string(key);
-      const auto where = at(line_of(value), name);
-      draft_.set_at.emplace(name, where);
-      auto& field = key == "certificate" ? tls.certificate : key == "key" ? tls.key : tls.ca;
-      parse_into(text_of(value, where), parse_path, where, field);
+    each_setting(section, table, [&](std::string_view key, const std::string& name, const toml::node& value) {
+      const auto& form = std::get<tls_path>(find_text_key(section, key)->form);
+      read_string(value, at(line_of(value), name), parse_path, tls.*form.member);
     });
     const auto* rule = !section.ends_with(".tls")
                            ? "certificate, key and ca belong together, all three or none"
                            : "certificate and key belong together";
-    for (auto key : key_names(section)) {
-      if (table.contains(key) || key == "client_ca") continue;
-      complete = false;
-      draft_.problems.add(draft_.where(section), "has no " + std::string(key) + "; " + rule);
-    }
-    if (complete) into = std::move(tls);
+    const auto missing = missing_keys(section, table);
+    for (const auto& key : missing)
+      draft_.problems.add(draft_.where(section), "has no " + key + "; " + rule);
+    if (missing.empty()) into = std::move(tls);
   }
 
   void read_nodes(const toml::node& node) {
@@ -292,29 +223,12 @@ private:
     draft_node node;
     node.source = at(line_of(table), "node");
     each_known("node", table, [&](std::string_view key, const toml::node& value) {
-      const auto where = at(line_of(value), "node." + std::string(key));
-      const auto text = text_of(value, where);
-      if (key == "id") {
-        std::optional<std::string> name;
-        parse_into(text, parse_name, node.id_source = where, name);
-        if (name) node.id = node_id{*name};
-      } else if (key == "peer") {
-        parse_into(text, parse_address, node.peer_source = where, node.peer);
-      } else if (key == "http") {
-        parse_into(text, parse_address, node.http_source = where, node.http);
-      } else if (key == "client") {
-        parse_into(text, parse_address, node.client_source = where, node.client);
-      } else if (key == "etcd") {
-        parse_into(text, parse_address, node.etcd_source = where, node.etcd);
-      } else if (key == "monitoring") {
-        parse_into(text, parse_address, node.monitoring_source = where, node.monitoring);
-      } else {
-        parse_into(text, parse_path, node.data_dir_source = where, node.data_dir);
-      }
+      const auto& form = std::get<text_of_node>(find_text_key("node", key)->form);
+      node.*form.source = at(line_of(value), "node." + std::string(key));
+      read_text(value, node.*form.source, form.set, node);
     });
-    for (auto key : key_names("node"))
-      if (!table.contains(key) && key != "client" && key != "etcd" && key != "monitoring")
-        draft_.problems.add(node.source, "has no " + std::string(key));
+    for (const auto& key : missing_keys("node", table))
+      draft_.problems.add(node.source, "has no " + key);
     draft_.nodes.push_back(std::move(node));
   }
 

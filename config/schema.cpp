@@ -4,10 +4,11 @@
 #include "config/text_keys.hpp"
 #include "config/units.hpp"
 
-#include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
 #include <type_traits>
+#include <vector>
 
 namespace troupe::config {
 namespace {
@@ -331,27 +332,15 @@ constexpr std::array<renamed_key, 4> renamed{{{"embedding", "maker", "provider"}
                                               {"search", "hnsw_build_breadth", "hnsw_ef_construction"},
                                               {"search", "hnsw_search_breadth", "hnsw_ef"}}};
 
-struct key_list {
-  std::string_view section;
-  std::array<std::string_view, 32> keys = {};
-  std::size_t size = 0;
-};
-
-/// The keys of each table: those of `text_keys`, then the numbers and switches.
-constexpr auto key_lists = [] {
-  std::array<key_list, sections.size() + 2> lists{{{"http.tls"}, {"etcd.tls"}}};
-  for (std::size_t i = 0; i < sections.size(); ++i)
-    lists.at(i + 2).section = sections.at(i);
-  const auto add = [&](const auto& rows) {
-    for (const auto& row : rows) {
-      auto& list = *std::ranges::find(lists, row.section, &key_list::section);
-      list.keys.at(list.size++) = row.key;
-    }
-  };
-  add(text_keys);
-  add(table);
-  return lists;
-}();
+/// Returns the keys of each table: its texts, then its numbers and switches.
+std::map<std::string_view, std::vector<std::string_view>> keys_by_section() {
+  std::map<std::string_view, std::vector<std::string_view>> keys;
+  for (const auto& row : text_keys())
+    keys[row.section].push_back(row.key);
+  for (const auto& row : table)
+    keys[row.section].push_back(row.key);
+  return keys;
+}
 
 std::string format_thousandths(std::uint64_t value) {
   auto text = std::to_string(value / 1000);
@@ -371,9 +360,10 @@ std::span<const std::string_view> section_names() {
 }
 
 std::span<const std::string_view> key_names(std::string_view section) {
-  for (const auto& list : key_lists)
-    if (list.section == section) return {list.keys.data(), list.size};
-  return {};
+  static const auto keys = keys_by_section();
+  const auto found = keys.find(section);
+  if (found == keys.end()) return {};
+  return found->second;
 }
 
 std::span<const renamed_key> renamed_keys() {

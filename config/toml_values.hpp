@@ -6,6 +6,7 @@
 #include "config/error_text.hpp"
 #include "config/request_members.hpp"
 #include "config/schema.hpp"
+#include "config/text_keys.hpp"
 #include "config/toml.hpp"
 #include "config/units.hpp"
 
@@ -40,52 +41,62 @@ public:
     return {file_ + ":" + std::to_string(line) + ": " + std::string(what), line};
   }
 
-  struct texts {
-    std::string_view key; ///< "search.prefixes"
-    std::size_t most;
-    std::string_view example;
-  };
-
-  template <class Parse>
-  void read_texts(const toml::node& value, const source_location& where, const texts& what, Parse parse,
-                  std::vector<std::string>& into) {
-    const auto* list = value.as_array();
-    if (list == nullptr)
-      return problems_.add(where, "is " + std::string(kind_of(value)) +
-                                      "; write an array of strings, such as [" + in_quotes(what.example) +
-                                      "]");
-    if (list->size() > what.most)
-      return problems_.add(where, "has more than " + std::to_string(what.most) + " " +
-                                      std::string(what.key.substr(what.key.find('.') + 1)));
-    for (const auto& item : *list) {
-      const auto place = at(line_of(item), what.key);
-      std::optional<std::string> text;
-      parse_into(text_of(item, place), parse, place, text);
-      if (text) into.push_back(*std::move(text));
-    }
-  }
-
-  void read_members(const toml::node& value, const source_location& where, request_members& into) {
-    auto members = parse_request_members(value);
-    if (!members) return problems_.add(where, members.error().detail);
-    into = *std::move(members);
-  }
-
-  /// A string value, or a problem and nothing.
-  std::optional<std::string> text_of(const toml::node& value, const source_location& where) {
-    if (const auto* text = value.as_string()) return text->get();
-    problems_.add(where, "is " + std::string(kind_of(value)) + "; write text in quotes");
-    return std::nullopt;
-  }
-
-  template <class Parse, class Into>
-  void parse_into(const std::optional<std::string>& text, Parse parse, const source_location& where,
-                  Into& into) {
-    if (!text) return;
-    if (auto parsed = parse(*text); parsed)
-      into = *std::move(parsed);
+  /// Reads the value of a key in a table of settings, as the key's row says. `section` names the rows, and
+  /// `name` is the whole name of the key in the file.
+  void read_setting(std::string_view section, std::string_view key, std::string_view name,
+                    const toml::node& value, settings& into) {
+    const auto where = at(line_of(value), name);
+    const auto* row = find_text_key(section, key);
+    if (row == nullptr)
+      read_scalar(section, key, value, where, into);
+    else if (const auto* list = std::get_if<list_of_texts>(&row->form))
+      read_list(*list, key, name, value, into);
+    else if (const auto* members = std::get_if<request_table>(&row->form))
+      store(parse_request_members(value), where, into.embedding.*members->member);
     else
-      problems_.add(where, parsed.error().detail);
+      read_text(value, where, std::get<single_text>(row->form).set, into);
+  }
+
+  /// Calls set(into, text) if the value is a string.
+  template <class Set, class Into>
+  void read_text(const toml::node& value, const source_location& where, const Set& set, Into& into) {
+    if (const auto* text = value.as_string())
+      report(set(into, text->get()), where);
+    else
+      problems_.add(where, "is " + std::string(kind_of(value)) + "; write text in quotes");
+  }
+
+  /// Stores the value if it is a string that `parse` accepts.
+  void read_string(const toml::node& value, const source_location& where, text_parser<std::string> parse,
+                   std::string& into) {
+    const auto set = [parse](std::string& to, std::string_view text) {
+      return store_parsed(parse(text), to);
+    };
+    read_text(value, where, set, into);
+  }
+
+private:
+  void report(const result<void>& outcome, const source_location& where) {
+    if (!outcome) problems_.add(where, outcome.error().detail);
+  }
+
+  template <class Value, class Into>
+  void store(result<Value> parsed, const source_location& where, Into& into) {
+    report(store_parsed(std::move(parsed), into), where);
+  }
+
+  void read_list(const list_of_texts& form, std::string_view key, std::string_view name,
+                 const toml::node& value, settings& into) {
+    const auto where = at(line_of(value), name);
+    const auto advice = "; write an array of strings, such as [" + in_quotes(form.rules.example) + "]";
+    const auto* list = value.as_array();
+    if (list == nullptr) return problems_.add(where, "is " + std::string(kind_of(value)) + advice);
+    if (list->empty() && !form.rules.may_be_empty) return problems_.add(where, "is empty" + advice);
+    if (list->size() > form.rules.most)
+      return problems_.add(where,
+                           "has more than " + std::to_string(form.rules.most) + " " + std::string(key));
+    for (const auto& item : *list)
+      read_text(item, at(line_of(item), name), form.append, into);
   }
 
   void read_scalar(std::string_view section, std::string_view key, const toml::node& value,
@@ -108,7 +119,6 @@ public:
     row->set(into, *number);
   }
 
-private:
   std::optional<std::uint64_t> count_of(const toml::node& value, const source_location& where) {
     const auto* number = value.as_integer();
     if (number != nullptr && number->get() >= 0) return static_cast<std::uint64_t>(number->get());
@@ -152,9 +162,9 @@ private:
     }
     std::optional<std::uint64_t> number;
     if (is_time)
-      parse_into(text->get(), parse_duration_number, where, number);
+      store(parse_duration_number(text->get()), where, number);
     else
-      parse_into(text->get(), parse_size, where, number);
+      store(parse_size(text->get()), where, number);
     return number;
   }
 

@@ -26,7 +26,7 @@ std::string range_of(const setting& row) {
 }
 
 void print_tables() {
-  for (const auto& row : text_keys)
+  for (const auto& row : text_keys())
     std::cout << row.section << "\t`" << row.key << "`\t" << row.fallback << "\t\t" << row.meaning << '\n';
   for (const auto& row : scalar_settings())
     std::cout << row.section << "\t`" << row.key << "`\t" << default_of(row) << '\t' << range_of(row) << '\t'

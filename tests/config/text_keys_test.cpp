@@ -35,7 +35,7 @@ TEST(text_keys, every_key_refuses_a_number_and_is_named_in_the_error) {
     const auto parsed = parse_cluster(header + "\n" + std::string{row.key} + " = 1\n", "c.toml");
     ASSERT_FALSE(parsed) << section << "." << row.key;
     EXPECT_THAT(parsed.error().detail,
-                testing::HasSubstr("c.toml:2: " + section + "." + std::string{row.key} + ": is "));
+                ::testing::HasSubstr("c.toml:2: " + section + "." + std::string{row.key} + ": is "));
   }
 }
 

@@ -1,0 +1,26 @@
+#pragma once
+
+// Turns the results of a model into operations that store embeddings.
+
+#include "actors/messages/embedder_messages.hpp"
+#include "command/transaction.hpp"
+
+#include <map>
+#include <string>
+
+namespace troupe {
+
+/// Returns the operation that stores the result of an attempt. Precondition: the result is not `unavailable`.
+put_embedding_operation embedding_of(std::string key, revision_t mod_revision, model_id model,
+                                     const embedding_attempt& a);
+
+/// The results for the values of some puts, by the address of each put within its transaction.
+using put_attempts = std::map<const put_operation*, embedding_attempt>;
+
+/// Adds to each branch a stored embedding for each key that it puts, for its last put only, which is the
+/// value that stays. Keys for which the client itself stores an embedding are left out. All come at the end
+/// of a branch, so that the results of the client's operations keep their places. The puts may move, so
+/// `made` is of no use afterwards.
+void add_embeddings(transaction& t, const put_attempts& made, model_id model);
+
+} // namespace troupe

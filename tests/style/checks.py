@@ -135,11 +135,25 @@ def check_style(path, text):
 # These rely on clang-format's indentation.
 _CLASS = re.compile(r"^(?:class|struct) (?:\[\[\w+\]\] )?([\w:]+)[^;{]*\{ *\n(.*?)^\};", re.MULTILINE | re.DOTALL)
 _MEMBER = re.compile(r"^  \w[^{=;]*?[\s*&]\w+_(?: =|;|\{)", re.MULTILINE)
+# These hold the state of an actor or of a class, so their public members count too.
+_STATE_STRUCT = re.compile(r"(?:\w+::)*\w+_state")
+_TEMPLATE_ARGUMENTS = re.compile(r"<[^<>;{}]*>")
+_ANY_MEMBER = re.compile(r"^  (?!(?:static|using|friend|class|struct|enum)\b)"
+                         r"(?:\w[^(){=;]*?[\s*&]|\} )\w+(?: =|[;{\[])", re.MULTILINE)
+
+
+def _count_members(name, body):
+    if not _STATE_STRUCT.fullmatch(name):
+        return len(_MEMBER.findall(body))
+    # Without the arguments of templates, a parenthesis before the name shows that a declaration is a function.
+    while _TEMPLATE_ARGUMENTS.search(body):
+        body = _TEMPLATE_ARGUMENTS.sub("", body)
+    return len(_ANY_MEMBER.findall(body))
 
 
 def check_classes(path, text):
     for match in () if path.startswith("tests/") else _CLASS.finditer(cpp_text.blank(text)):
-        count, most = len(_MEMBER.findall(match[2])), rules.LARGER_CLASSES.get(match[1], rules.CLASS_MEMBERS)
+        count, most = _count_members(match[1], match[2]), rules.LARGER_CLASSES.get(match[1], rules.CLASS_MEMBERS)
         if count > most:
             yield cpp_text.line_at(text, match.start()), f"{match[1]} has {count} data members; the most is {most}"
 

@@ -1,6 +1,7 @@
-"""The manual's tables of settings, routes, errors, commands and metrics are those that tests/reference writes."""
+"""The manual's generated tables and the search parameters in openapi.json are those that tests/reference writes."""
 
 import difflib
+import json
 import re
 import sys
 
@@ -9,7 +10,7 @@ from support.programs import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "tests"))
 
-from lib.reference import commands, metrics, regions, sources  # noqa: E402
+from lib.reference import commands, metrics, regions, search_parameters, sources  # noqa: E402
 from lib.reference.regions import Table  # noqa: E402
 
 REFERENCE = CHECKOUT / "docs/reference"
@@ -32,6 +33,7 @@ def test_the_generated_tables_of_the_manual_are_up_to_date(contents):
     ("configuration.md", "| `--check-config` |", "| `--check` |"),
     ("http.md", "| `POST /v1/searches` |", "| `POST /v1/searches` | Never"),
     ("http.md", "| 404 `key-not-found` |", "| 410 `key-not-found` |"),
+    ("queries.md", "| `--group-size` |", "| `--groups` |"),
     ("cli.md", "| `--if-absent` |", "| `--unless-there` |"),
     ("metrics.md", "| `troupe_raft_follower_lag_entries` | gauge", "| `troupe_raft_follower_lag_entries` | counter"),
 ])
@@ -41,6 +43,26 @@ def test_control_a_wrong_row_is_detected(contents, name, right, wrong):
     assert right in pages[path]
     pages[path] = pages[path].replace(right, wrong)
     assert list(regions.changed_pages(pages, contents)) == [path]
+
+
+def test_openapi_has_the_search_parameters_of_the_table():
+    text = search_parameters.OPENAPI.read_text(encoding="utf-8")
+    written = search_parameters.in_openapi(text, search_parameters.read_rows())
+    differences = list(difflib.unified_diff(text.splitlines(), written.splitlines(), n=0))
+    assert not differences, "run tests/reference, and commit openapi.json:\n" + "\n".join(differences)
+
+
+def test_a_new_search_parameter_reaches_both_forms_in_openapi_and_the_manual():
+    rows = search_parameters.read_rows()
+    rows.append({"name": "new_one", "in_query": True, "in_body": True, "schema": '{"maximum": LIMIT, "default": 1}',
+                 "query_schema": "", "limit": 7, "meaning": "A [link](#there).", "details": "More.",
+                 "has_option": True, "other_options": ""})
+    document = json.loads(search_parameters.in_openapi(search_parameters.OPENAPI.read_text(encoding="utf-8"), rows))
+    assert {"name": "new_one", "in": "query", "description": "A link. More.", "schema": {"maximum": 7}} in (
+        document["paths"]["/v1/search"]["get"]["parameters"])
+    assert document["components"]["schemas"]["Search"]["properties"]["new_one"] == {
+        "maximum": 7, "default": 1, "description": "A link. More."}
+    assert search_parameters.table(rows).rows[-1] == ["`new_one`", "`--new-one`", "A [link](#there)."]
 
 
 def test_manually_written_columns_stay_with_their_rows():

@@ -12,7 +12,7 @@ from support.cluster import Cluster
 from support.ports import free_port
 from support.programs import program
 
-from . import commands, metrics, routes
+from . import commands, metrics, routes, search_parameters
 from .regions import Table
 
 
@@ -44,4 +44,4 @@ def contents():
         described = cluster.start().nodes[0].request("GET", "/openapi.json").json()
         families = metrics.all_of(cluster)
     return {**settings(), **routes.tables(described), "errors": routes.errors(), **commands.contents(),
-            **metrics.tables(families)}
+            **metrics.tables(families), "search parameters": search_parameters.table(search_parameters.read_rows())}

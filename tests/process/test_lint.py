@@ -1,11 +1,11 @@
 """Each linter of tests/lint finds a fault in a new file, and accepts the file without it."""
 
-import pathlib
 import sys
 
 import pytest
+from support.programs import CHECKOUT
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+sys.path.append(str(CHECKOUT / "tests"))
 
 from lib.lint import files, linters, tidy  # noqa: E402
 
@@ -41,7 +41,7 @@ def test_eslint_and_tsc_report_a_faulty_typescript_file(tmp_path):
     ("int f() { int* p = nullptr; return *p; }\n", "clang-analyzer-core.NullDereference"),
 ])
 def test_clang_tidy_reports_faults_in_new_files_but_not_in_exempt_headers(tmp_path, faulty, said):
-    (tmp_path / ".clang-tidy").write_bytes((files.EXEMPT.parents[2] / ".clang-tidy").read_bytes())
+    (tmp_path / ".clang-tidy").write_bytes((CHECKOUT / ".clang-tidy").read_bytes())
     (tmp_path / "exempt.hpp").write_text("inline int* old() { return 0; }\n")
 
     def check(text):

@@ -1,6 +1,7 @@
 #include "actors/cluster/cluster_founding.hpp"
 
 #include "actors/cluster/forming_report.hpp"
+#include "raft/peer_identity.hpp"
 
 #include <spdlog/spdlog.h>
 

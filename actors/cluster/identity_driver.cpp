@@ -1,5 +1,7 @@
 #include "actors/cluster/identity_driver.hpp"
 
+#include "raft/peer_identity.hpp"
+
 #include <spdlog/spdlog.h>
 
 #include <utility>

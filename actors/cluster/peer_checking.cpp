@@ -1,6 +1,7 @@
 #include "actors/cluster/peer_checking.hpp"
 
 #include "raft/identity_errors.hpp"
+#include "raft/peer_identity.hpp"
 
 #include <algorithm>
 #include <utility>

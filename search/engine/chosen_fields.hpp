@@ -23,8 +23,8 @@ std::vector<std::string> infix_names(const collection_settings& settings);
 
 /// Returns what extract(d) does, but only the texts of `fields`. The facts of all fields stay, for filters,
 /// facets and sorting. The fields in `html` lose their markup, and those in `geo` get their geographic
-/// points. The fields in `fields`, or if that is empty those in `infix`, may have codes; see
-/// extract_with_codes().
+/// points. The fields in `fields`, or if that is empty those in `infix`, may hold codes such as
+/// article numbers, so all their whole numbers are indexed as words.
 extracted extract(const document& d, std::span<const std::string> fields,
                   std::span<const std::string> html = {}, std::span<const std::string> geo = {},
                   std::span<const std::string> infix = {});

@@ -59,7 +59,8 @@ private:
   /// null. It ignores the filter, which must not change a score.
   void find_rivals(const search_plan& p, const query_node* all_words);
   /// Returns the share for meaning that a value without a vector gets: its share `by_words`, raised to that
-  /// of each rival which it clearly beats by words.
+  /// of each rival that it beats. It beats all rivals if it has all words, and otherwise those whose text
+  /// score is positive and clearly lower than its own (see clear_lead).
   double assumed_meaning(const evidence& e, double by_words) const;
 
   const search_request& request_;

@@ -23,7 +23,7 @@ public:
   void add(const inverted_index& index, const slot_set* among) { sources_.push_back({&index, among}); }
 
   field_types types_of(const std::string& field);
-  /// Returns whether any of the documents has a value in exactly this field.
+  /// Returns whether any of the documents has a value other than null in exactly this field.
   bool has_field(const std::string& field) { return types_of(field) != field_types{}; }
   /// Returns whether any of the documents has exactly this string in the field. Strings of more than
   /// keyword_bytes_max bytes are never found.

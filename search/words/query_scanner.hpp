@@ -43,7 +43,8 @@ public:
   std::string_view comparison();
 
   /// Reads a text in quotation marks of any kind, without skipping space. Returns nothing if none begins
-  /// here, or it is not closed. In single quotes or backticks it may also stand for a number (lexeme::loose).
+  /// here, or it is not closed; marks other than `"` have to close within 1,024 bytes. In single quotes or
+  /// backticks it may also stand for a number (lexeme::loose).
   std::optional<lexeme> quoted();
   /// Reads the name of a field, with or without quotation marks, without skipping space.
   std::optional<lexeme> name();

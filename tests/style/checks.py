@@ -136,7 +136,7 @@ def check_style(path, text):
 _CLASS = re.compile(r"^(?:class|struct) (?:\[\[\w+\]\] )?([\w:]+)[^;{]*\{ *\n(.*?)^\};", re.MULTILINE | re.DOTALL)
 _MEMBER = re.compile(r"^  \w[^{=;]*?[\s*&]\w+_(?: =|;|\{)", re.MULTILINE)
 # These hold the state of an actor or of a class, so their public members count too.
-_STATE_STRUCT = re.compile(r"(?:\w+::)*\w+_state")
+_STATE_STRUCT = re.compile(r"(?:\w+::)*(?:\w+_state|impl)")
 _TEMPLATE_ARGUMENTS = re.compile(r"<[^<>;{}]*>")
 _ANY_MEMBER = re.compile(r"^  (?!(?:static|using|friend|class|struct|enum)\b)"
                          r"(?:\w[^(){=;]*?[\s*&]|\} )\w+(?: =|[;{\[])", re.MULTILINE)

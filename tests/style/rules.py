@@ -207,7 +207,7 @@ HASHED_CONTAINER = re.compile(
 
 LINE_COLUMNS = 110
 FILE_LINES = 500
-# Private data members of a class outside tests/, and all data members of a struct that is named *_state.
+# Private data members of a class outside tests/, and all data members of a struct that is named *_state or impl.
 # The classes that have more may not grow.
 CLASS_MEMBERS = 20
 LARGER_CLASSES = {"watch_table": 21, "fsm": 22, "inverted_index": 24, "grpc_stream": 26, "raft_driver": 29}

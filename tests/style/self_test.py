@@ -44,12 +44,12 @@ class classes(unittest.TestCase):
         for member in ("b& b_;", "std::function<void(int)> f_;", "c c_{1};", "std::map<a, b>\n      wrapped_;"):
             self.assertEqual(len(tree_problems({"net/a.cpp": f"{full}  {member}\n}};\n"})), 1, member)
 
-    def test_members_of_state_structs_count_without_an_underscore(self):
+    def test_members_of_state_and_impl_structs_count_without_an_underscore(self):
         def problems(name, more):
             members = "".join(f"  int m{n} = 0;\n" for n in range(rules.CLASS_MEMBERS))
             return len(tree_problems({"net/a.cpp": f"struct {name} {{\n{members}  {more}\n}};\n"}))
 
-        for name in ("a_state", "a::b_state", "a_state final : b"):
+        for name in ("a_state", "impl", "a::impl", "a::impl final : b"):
             for member in ("b& b;", "int n_;", "std::function<void(int)> f = [](int) {};", "c c{1};", "char text[4];",
                            "std::map<a, std::vector<b>>\n      wrapped;", "struct {\n    int n;\n  } unnamed;"):
                 self.assertEqual(problems(name, member), 1, f"{name}: {member}")
@@ -57,7 +57,7 @@ class classes(unittest.TestCase):
                       "struct b {\n    int n;\n  };", "enum class b { c };", "int f() const;", "void f(int n = 0);",
                       "std::optional<int> f() const {\n    int n = 0;\n    return n;\n  }"):
             self.assertEqual(problems("a_state", other), 0, other)
-        for name in ("a_options", "a_statement"):
+        for name in ("a_options", "a_statement", "simpl"):
             self.assertEqual(problems(name, "int n;"), 0, name)
 
 

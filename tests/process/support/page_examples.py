@@ -1,6 +1,24 @@
 """Runs the examples of a Markdown page, as they stand, and compares the answers that the page shows.
 
-docs/internals/testing.md, "Examples in the manual", says how a page is written for this.
+Each page runs from top to bottom in one bash, in a directory like that of the unpacked archive. It has network and
+process namespaces of its own, so it can use the usual ports, and nothing that it starts outlives it. A page has three
+minutes. The test is skipped for a user who may not make namespaces.
+
+* In a `console` block, each line that begins with `$` is run, and its output is compared with the lines after it. A
+  command continues after a backslash, within quotes, or in a here-document.
+* A `python` block is run as a program, which must succeed.
+* Blocks of `text`, `toml`, `json`, `yaml`, `csv` and `html` are data, and are not run.
+* `<!-- file: NAME -->` before a block writes the block to that file.
+* `<!-- setup: COMMAND -->` runs a command that the reader does not see.
+* `<!-- not run: REASON -->` before a block skips it. Any other block without this comment fails the test.
+
+White space does not count in the comparison, so a page may indent JSON. `…` stands for any text, such as a time or an
+id. A command that is shown without output must print nothing, and a command may fail only where the page shows what it
+then prints.
+
+Use `setup` only to start nodes and to wait, because all data that a reader needs must come from commands that the
+reader sees. `start_node [FLAGS]` and `start_cluster` start nodes and wait until they are ready. `ready PORT` waits for
+one node, and `eventually COMMAND` repeats a command until it succeeds.
 """
 
 import dataclasses

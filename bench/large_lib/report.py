@@ -2,10 +2,10 @@
 
 # mypy: allow-untyped-calls
 
-from figures import Row
+from figures import Row, rounded
 from sections import figure
 
-from . import shapes
+from . import shapes, values
 from .nodes import Figures
 
 MEMORY = "resident memory, MB (times that)"
@@ -58,3 +58,10 @@ def shape_rows(by_title: dict[str, Figures]) -> list[Row]:
              for title, one in by_title.items()]
     left = max(one[shapes.LEFT][0] for one in by_title.values())
     return [*found, Row("the most that is left after deleting any of these", left, column="Memory, MB")]
+
+
+def value_rows(by_name: dict[str, Figures], share: float) -> list[Row]:
+    return [Row(f"{int(values.SHAPES[name].count * share):,} {values.SHAPES[name].title}", one[values.MEMORY][0],
+                "Logical size, MB", one[values.LOGICAL][0], column="Memory, MB",
+                further=[("Files of the values, MB", rounded(one[values.FILES][0]))])
+            for name, one in by_name.items()]

@@ -22,6 +22,7 @@ from . import nodes
 from .shapes import ask
 
 GETS, SEARCHES, DIMENSION = 200, 50, 768
+LOGICAL, MEMORY, FILES = "logical bytes, MB", "anonymous memory, MB", "files of the values, MB"
 
 
 class Source:
@@ -63,6 +64,7 @@ class Source:
 
 @dataclasses.dataclass(frozen=True)
 class Shape:
+    title: str  # follows the count
     count: int
     size: int  # logical bytes of one
     goal: float  # logical bytes for each byte of memory; the memory limit is twice that memory
@@ -70,11 +72,12 @@ class Shape:
 
 
 SHAPES = {
-    "records": Shape(2_000_000, 600, 0.65, Source.record),
-    "orders": Shape(1_000_000, 550, 0.44, Source.order),
-    "articles": Shape(400_000, 5_100, 1.2, lambda source: {"value": source.text(5_000)}),
-    "chunks": Shape(300_000, 4_250, 1.4, lambda source: {"value": source.text(1_000), "vector": source.vector()}),
-    "binaries": Shape(200_000, 16_450, 25,
+    "records": Shape("JSON records of 500 bytes", 2_000_000, 600, 0.65, Source.record),
+    "orders": Shape("orders of 480 bytes, with six UUIDs each", 1_000_000, 550, 0.44, Source.order),
+    "articles": Shape("articles of 5 KB", 400_000, 5_100, 1.2, lambda source: {"value": source.text(5_000)}),
+    "chunks": Shape("texts of 1 KB, with vectors of 768 dimensions", 300_000, 4_250, 1.4,
+                    lambda source: {"value": source.text(1_000), "vector": source.vector()}),
+    "binaries": Shape("random values of 16 KB, not indexed", 200_000, 16_450, 25,
                       lambda source: {"value": {"base64": base64.b64encode(source.dice.randbytes(16_384)).decode()}}),
 }
 
@@ -157,10 +160,11 @@ def measure(folder: Path, name: str, share: float) -> nodes.Figures:
         _rest(node)
         logical, memory = node.metrics()["troupe_memory_logical_bytes"], _counter(node, "status", "RssAnon") << 10
         figures: nodes.Figures = {
-            "logical bytes, MB": (logical / 1e6,),
-            "for each byte of anonymous memory (goal)": (logical / memory, shape.goal),
+            LOGICAL: (logical / 1e6,),
+            MEMORY: (memory / 1e6,),
+            "logical bytes for each byte of that memory (goal)": (logical / memory, shape.goal),
             "peak of resident memory, MB (limit)": (nodes.peak_bytes(node.process.pid) / 1e6, (limit << 20) / 1e6),
-            "files of the values, MB": (node.metrics()["troupe_values_disk_bytes"] / 1e6,),
+            FILES: (node.metrics()["troupe_values_disk_bytes"] / 1e6,),
             "bytes written for each logical byte": (_counter(node, "io", "wchar") / logical,),
             "restart, CPU s": (_restart(node),),
         }

@@ -52,8 +52,9 @@ public:
 
   /// Returns whether libcurl has started, and has accepted all options that were set since the last exchange.
   bool is_ready() const { return ready_; }
-  /// Sets an option of libcurl for all later exchanges. If libcurl refuses it, is_ready() becomes false and
-  /// the next exchange fails with CURLE_FAILED_INIT.
+  /// Sets an option of libcurl for all later exchanges, except that exchange() overwrites the URL, method,
+  /// headers, body and its own callbacks. If libcurl refuses it, is_ready() becomes false and the next
+  /// exchange fails with CURLE_FAILED_INIT.
   void set(CURLoption option, auto value) {
     if (curl_easy_setopt(easy_.get(), option, value) != CURLE_OK) ready_ = false;
   }
@@ -66,7 +67,8 @@ public:
   }
 
   /// Sends the request, and blocks until the answer is complete or the exchange fails. Only connecting has a
-  /// timeout, unless the caller has set() another.
+  /// timeout, unless the caller has set() another. Check `code` and `cut` of the result, and the HTTP status
+  /// with info(). Precondition: is_ready() was true after construction.
   curl_answer exchange(const curl_request& request);
 
 private:

@@ -18,9 +18,12 @@
 namespace troupe::net {
 
 /// Splits the texts into passages, embeds them, and returns the vectors or an error for each text, in their
-/// order. Blocks, also between attempts. A text without words gets errc::invalid_argument, and one that the
-/// endpoint refuses errc::io_error. Texts that are unfinished at an outage, or when the time of `terms` runs
-/// out, get errc::unavailable. Of a query only the first passage is embedded.
+/// order. Blocks, also between attempts. Of a query only the first passage is embedded.
+/// A text without words gets errc::invalid_argument, and one that the endpoint refuses errc::io_error. Texts
+/// that are unfinished at an outage, or when the time of `terms` runs out, get errc::unavailable. For a query
+/// or a write, so do those that are unfinished when the endpoint fails another text for good. At an outage,
+/// which includes a pause for the rate limit, the result also has `outage`, and for such a pause
+/// `retry_after_ms`.
 /// The caller keeps `size` between calls; it is adjusted to what the endpoint accepts. Precondition: the
 /// options have `now_ms` and `pace`.
 search::embedded_batch embed_at_endpoint(endpoint_connection& connection,

@@ -37,10 +37,13 @@ public:
 
   /// Returns the latest pause of the role. Requests may be sent if its end is not in the future.
   pause pause_of(search::text_role role) const;
-  /// Records that the rate limit has refused a request, and pauses its role and the less urgent ones. The
-  /// pause is the longer of `named_ms`, which the endpoint has asked for (0: none), and a backoff with
-  /// jitter, which doubles until a request of the role is admitted. After the refusal of a query or write,
-  /// stored values pause long_refusal_ms longer, so that waiting callers go first.
+  /// Records that the rate limit has refused a request, and pauses its role and the less urgent ones; it
+  /// never shortens a pause. The pause is the longer of `named_ms`, which the endpoint has asked for (0:
+  /// none), and a backoff with jitter. The backoff doubles with each refusal that comes after the role's
+  /// pause has ended. It starts anew once a request of the role is admitted, or window_ms after the end of
+  /// the pause.
+  /// After the refusal of a query or write, stored values pause long_refusal_ms longer, so that waiting
+  /// callers go first.
   void limited(search::text_role role, std::int64_t now_ms, std::int64_t named_ms, const std::string& why);
   /// Records that a request has passed the rate limit, and resets the backoff of its role.
   /// For stored values it may also set a gap before their next request. After a long refusal that is not the
@@ -83,23 +86,23 @@ public:
   static constexpr std::int64_t limited_ms_max = 2 * endpoint_pace::window_ms;
   static constexpr unsigned quick_answers_to_grow = 8;
 
-  /// `most` is the configured size: the first one, and the upper bound.
+  /// `most` is the configured size: the first one, and the upper bound. It must be at least 1.
   explicit request_size(std::size_t most) : most_(most), inputs_(most) {}
 
   /// Returns the most inputs that the next request may have.
   std::size_t inputs() const { return inputs_; }
 
   /// Records that a request with so many inputs was too large, and lowers the size to half of them, but not
-  /// below 1. The endpoint may limit tokens and not inputs, so answered() tries a larger size again, but
-  /// after each failed try much later.
+  /// below 1; a size that is already smaller stays. The endpoint may limit tokens and not inputs, so
+  /// answered() tries a larger size again, but after each failed try much later.
   void too_large(std::size_t inputs);
   /// Records that the rate limit has refused a request with so many inputs. If no request has been answered
   /// in limited_ms_max of such refusals, acts as too_large(). Returns true if that has left the size below
   /// `inputs`.
   bool limited(std::size_t inputs, std::int64_t now_ms);
   /// Records that a request with so many inputs has succeeded. `quickly` means that twice as many would have
-  /// been answered in time. Enough quick answers in a row double the size; only requests of the full size
-  /// count.
+  /// been answered in time. Enough quick answers in a row double the size, up to the configured one; only
+  /// requests of the full size count.
   void answered(std::size_t inputs, bool quickly);
 
 private:

@@ -23,10 +23,12 @@ public:
 
   /// Checks the password, and makes `asked.token` valid if it is right. An unknown user and a wrong password
   /// both get wrong_login(). Guesses are limited by user, by the client's `address`, and by the pair of both.
-  /// Calls `reply` exactly once, perhaps before it returns.
+  /// Calls `reply` exactly once, perhaps before it returns; the reply does not contain the token.
+  /// `timeout_ms` applies to listing and hashing together, and then anew to adding the token.
   void login(login_request asked, std::string address, std::uint32_t timeout_ms, password_handler reply);
   /// Hashes the password, and creates or changes the user on behalf of `from`. A caller who may not manage
   /// users is refused before anything is hashed. Calls `reply` exactly once, perhaps before it returns.
+  /// `timeout_ms` applies anew to each of the three steps.
   void set_password(password_change asked, const credentials& from, std::uint32_t timeout_ms,
                     password_handler reply);
 

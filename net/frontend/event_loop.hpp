@@ -34,8 +34,9 @@ public:
 
   /// Spawns the actor and accepts connections. `handler` receives every request.
   /// On an exit message the actor stops accepting, refuses the requests that stay open and closes the
-  /// connections, within 500 ms. Otherwise it ends only when the event loop fails. After its end start() may
-  /// be called again, and listens on the same ports.
+  /// connections, within 500 ms. Otherwise it ends only when the event loop fails. After its end, and not
+  /// before, start() may be called again, and binds the same ports; if that fails, the new actor ends at
+  /// once.
   caf::actor start(caf::actor_system& system, request_handler_actor handler);
   /// Waits for the end of the thread and releases all actor handles. Call it after an exit message to the
   /// actor, and before the actor system is destroyed.

@@ -58,10 +58,11 @@ public:
 
   // Requests.
 
-  /// Sends a request to the node, and returns the id that it gets here. A read also gets the node's page
-  /// limits. `reply`, a callable that fits a reply_handler, is called exactly once, with the answer or a
-  /// refusal, unless the request is cancelled. That is so even if the node stops or loses the answer. If too
-  /// many requests are open or the node has stopped, it is called before submit() returns.
+  /// Sends a request to the node, and returns the id that it gets here. The limits of a read's page are
+  /// lowered to those of the node. A large answer may be cut down (submit_options::whole_answer).
+  /// `reply`, a callable that fits a reply_handler, is called exactly once, with the answer or a refusal,
+  /// unless the request is cancelled. That is so even if the node stops or loses the answer. If too many
+  /// requests are open or the node has stopped, it is called before submit() returns.
   template <class Reply>
   request_id submit(request&& asked, const submit_options& options, Reply&& reply) {
     if (auto* read = std::get_if<read_request>(&asked.body)) limit_page(*read, pages_);
@@ -103,12 +104,14 @@ public:
   // Passwords. `reply` is called exactly once, perhaps at once. A request with a token has
   // credentials_of(token) as its sender (net/secrets/secrets.hpp), and the node checks it.
 
-  /// Makes the token of `asked` valid if the password is right. `address` is connection::client_address(), by
-  /// which guesses are limited.
+  /// Makes the token of `asked` valid if the password is right. The caller draws the token and keeps its
+  /// text: `reply` gets only the outcome. `address` is connection::client_address(), by which guesses are
+  /// limited. `timeout_ms` applies to the check of the password, and then anew to adding the token.
   void login(login_request asked, std::string address, std::uint32_t timeout_ms, password_handler reply) {
     passwords_.login(std::move(asked), std::move(address), timeout_ms, std::move(reply));
   }
   /// Hashes the password, and creates or changes the user. `from` must be allowed to manage users.
+  /// `timeout_ms` applies anew to each step: listing the user, hashing and writing.
   void set_password(password_change asked, const credentials& from, std::uint32_t timeout_ms,
                     password_handler reply) {
     passwords_.set_password(std::move(asked), from, timeout_ms, std::move(reply));
@@ -126,7 +129,8 @@ public:
   static constexpr std::size_t large_body_bytes = 64u << 10;
   static constexpr std::size_t large_answer_bytes = 256u << 10;
   /// Runs `work` on the thread for parsing or for rendering, and then `done` on the loop, unless the front
-  /// end has stopped meanwhile. `request` describes the work for the log of slow requests.
+  /// end has stopped meanwhile. `request` describes the work for the log of slow requests. An exception from
+  /// `work` ends the loop.
   void convert(conversion kind, std::string request, std::function<void()> work, std::function<void()> done);
   /// Counts the time until the result is destroyed as one turn of the loop.
   [[nodiscard]] timed_turn time_turn() const { return timed_turn{turns_}; }
@@ -180,8 +184,8 @@ private:
   /// Every 250 ms, checks the deadlines of requests, watches and logins, and reports the memory in use. Ends
   /// when nothing is open, no log line is owed, and little memory is in use.
   void sweep();
-  /// Polls `condition` with stop_timer_, and calls `then` once it holds or the deadline has passed. Does not
-  /// block.
+  /// Polls `condition` every 10 ms with stop_timer_, and calls `then` once it holds or the deadline has
+  /// passed. Does not block, never calls either before it returns, and cancels an earlier wait.
   void wait_until(std::function<bool()> condition, clock::time_point deadline, std::function<void()> then);
   /// Refuses all open requests and logins and ends all watches, because the node stops. Further requests are
   /// refused until start().

@@ -33,7 +33,7 @@ public:
   /// Runs the action once after the delay, unless the returned timer is dropped first.
   [[nodiscard]] virtual timer after(clock::duration delay, std::function<void()> action) = 0;
   /// Runs `work` on a worker thread, and then `done` on the loop. The queue has no bound, so the caller has
-  /// to limit what it submits.
+  /// to limit what it submits. `work` must not throw.
   virtual void offload(std::function<void()> work, std::function<void()> done) = 0;
   /// Runs `work` on the one thread for parsing or for rendering, in the order of the calls, and then `done`
   /// on the loop. `done` is not called if the front end has stopped meanwhile. The default only calls

@@ -26,7 +26,9 @@ struct password_change {
 };
 
 struct password_result {
-  /// A refusal, or the command_result of the write that adds the token or changes the user.
+  /// A refusal, or the command_result of the write that adds the token or changes the user. Check its code:
+  /// the write has succeeded only if that is `applied`. A successful local login has a default
+  /// command_result.
   answer_body body;
   /// True if `body` is a refusal by the limit on password guesses. Its kind is `overloaded`, as for other
   /// limits.

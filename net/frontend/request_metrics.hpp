@@ -32,6 +32,8 @@ struct protocol_labels {
 
 class request_metrics {
 public:
+  /// Registers the metrics of a protocol, with a counter for each route and code. `registry` must outlive
+  /// this object.
   request_metrics(prometheus::Registry& registry, protocol_labels labels);
 
   /// Creates the duration histogram of this route and method, so that it is exported before the first

@@ -33,9 +33,9 @@ public:
 
   request_table(loop_services& loop, const node_budget& budget) : loop_(loop), budget_(budget) {}
 
-  /// Sends the request to the node and returns its id. Calls `reply` exactly once, with the answer or a
-  /// refusal, unless the request is cancelled. If the table is closed or too many requests are open, it does
-  /// so before it returns.
+  /// Sends the request to the node under a new id, which replaces `asked.id`, and returns that id. Calls
+  /// `reply` exactly once, with the answer or a refusal, unless the request is cancelled. If the table is
+  /// closed or too many requests are open, it does so before it returns.
   template <class Reply>
   request_id submit(request&& asked, const submit_options& options, Reply&& reply) {
     auto& pending = free_slot();
@@ -46,7 +46,9 @@ public:
   /// cancelled. The request stays open and counts against the limit until its answer comes, because the node
   /// still works on it; only a watch ends at once.
   bool cancel(request_id id);
+  /// Returns whether the request waits for its answer. A cancelled one still does, unless it is a watch.
   bool is_open(request_id id) const { return find(id) != nullptr; }
+  /// Returns whether no request is open in the sense of is_open().
   bool empty() const { return open_ == 0; }
 
   /// Passes the answer to the handler of its request, changed as submit_options::whole_answer says. Ignores

@@ -17,7 +17,8 @@ inline bool is_temporary_refusal(const http_response& response) {
 
 /// Returns a 200 response with a stream that has no events and closes the connection. It tells the client to
 /// connect again after the refusal's Retry-After, at least one second, and has the problem document as a
-/// comment. It repeats `last_event_id`, which the client would otherwise forget.
+/// comment. It repeats `last_event_id`, which the client would otherwise forget. Precondition: the body of
+/// `refusal` is one line with its line feed.
 http_response reconnect_later(const http_response& refusal, std::uint64_t last_event_id);
 
 } // namespace troupe::net

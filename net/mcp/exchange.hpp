@@ -22,13 +22,15 @@ class mcp_exchange {
 public:
   explicit mcp_exchange(const mcp_options& options) : options_(options) {}
 
-  /// Reads the client's JSON-RPC message, and returns the first request to the routes, or the response. A
-  /// message without an id gets 202. `initialize`, `server/discover` and `tools/list` ask /v1/whoami, so that
-  /// a wrong token shows when the client connects. Precondition: the request has passed check_request().
+  /// Reads the client's JSON-RPC message, and returns the first request to the routes, or the response: 404
+  /// if MCP is off, 405 for a method other than POST, 400 for a malformed message, and 202 for one without an
+  /// id, which is not run. `initialize`, `server/discover` and `tools/list` ask /v1/whoami, so that a wrong
+  /// token shows when the client connects. Precondition: the request has passed check_request().
   parsed<http_request> begin(const http_request& request);
   /// Takes the routes' answer to the last request, and returns the next request or the response. A 401, and
   /// any failure outside of a tool call, goes to the client as it is. Other failures of a tool become a
-  /// result with `isError`, which the model can read.
+  /// result with `isError`, which the model can read. Precondition: the last call of begin() or resume() has
+  /// returned a request.
   parsed<http_request> resume(http_response&& answer);
 
 private:

@@ -12,7 +12,9 @@ class mcp_mount final : public http_mount {
 public:
   mcp_mount(http_gateway& gateway, api_options routes, const mcp_options& options);
 
+  /// Accepts exactly the targets /mcp and /mcp/, so none with a query. It does so even if MCP is turned off.
   std::optional<route_family> serves(const http_request& request) const override;
+  /// Runs the request as a new mcp_exchange, and responds when that has ended, perhaps at once.
   void on_request(http_request&& request, const http_exchange& exchange) override;
 
 private:

@@ -43,9 +43,10 @@ private:
 /// Copies the named members of the JSON object `from` to `out`. Skips those that are absent or null.
 void copy_members(json_writer& out, std::string_view from, std::initializer_list<std::string> names);
 /// Writes the members of `entry`, an item or a search hit from the routes: key, score, TTL, lease, revision
-/// and value. If `offset` is not 0 or the value has more than `bytes_max` bytes, it writes `value_part`, at
-/// most so many bytes from `offset` on in whole characters, and the full size as `value_bytes`. Returns the
-/// offset at which the rest of the value begins, or nothing if there is no rest.
+/// and value, as far as it has them; it must have `mod_revision`. If `offset` is not 0 or the value has more
+/// than `bytes_max` bytes, it writes `value_part`, at most so many bytes from `offset` on in whole
+/// characters, and the full size as `value_bytes`. Returns the offset at which the rest of the value begins,
+/// or nothing if there is no rest.
 std::optional<std::size_t> add_entry(json_writer& out, std::string_view entry, std::size_t offset,
                                      std::size_t bytes_max);
 /// Writes an entry as a row of `list` or `search`, with at most tool_page::row_value_bytes_max of its value.

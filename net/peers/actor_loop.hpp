@@ -32,9 +32,9 @@ public:
   /// descriptors.
   void run() override;
 
-  /// Calls `action` on the loop's thread again and again, in place of any former action. Calls are at least
-  /// `period` apart on the steady clock, so none makes up for a pause. Fails with errc::unavailable if the
-  /// system cannot create a timer.
+  /// Calls `action` on the loop's thread again and again, in place of any former action. `period` must be
+  /// positive. The first call comes after one period, and calls are at least that far apart on the steady
+  /// clock, so none makes up for a pause. Fails with errc::unavailable if the system cannot create a timer.
   result<void> repeat(std::chrono::milliseconds period, std::function<void()> action);
 
   /// Stops the timer, and ends the actors that still wait for a turn. Precondition: run() has returned.

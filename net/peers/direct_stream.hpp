@@ -30,7 +30,8 @@ public:
 
   /// Copies up to `room` bytes to `to`, and sets `size` to their number. Refills an empty buffer from the
   /// socket; a read of at least `capacity` bypasses an empty buffer. After a short refill over TCP it does
-  /// not read the socket until readable() is called, and succeeds with 0 bytes once the buffer is empty.
+  /// not read the socket until readable() is called, and succeeds with 0 bytes once the buffer is empty. If
+  /// it reads the socket, it returns the state that `Policy` reports.
   rw_state read_some(std::size_t& size, int socket, void* to, std::size_t room) {
     size = 0;
     if (begin_ == end_) {
@@ -77,6 +78,7 @@ public:
   direct_stream(caf::io::network::default_multiplexer& loop, int socket, Ts&&... policy)
       : stream(loop, socket), policy_(std::forward<Ts>(policy)...) {}
 
+  /// Reads or writes as CAF's own stream does. A read event first lets read_ahead read the socket again.
   void handle_event(caf::io::network::operation what) override {
     if (what == caf::io::network::operation::read) policy_.readable();
     handle_event_impl(what, policy_);

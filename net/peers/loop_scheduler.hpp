@@ -25,6 +25,7 @@ public:
   void enqueue(caf::resumable* job) override { actor_loop::of(system()).exec_later(job); }
   caf::actor_clock& clock() noexcept override { return clock_; }
 
+  /// Starts the clock's thread and CAF's own actors.
   void start() override {
     clock_thread_ = std::thread{[this] {
       ::pthread_setname_np(::pthread_self(), "caf.clock");

@@ -23,9 +23,10 @@ public:
   virtual bool is_stopping() const = 0;
 };
 
-/// Runs the import, and returns 200 with a summary. Nothing is written if the check of the file or of the
-/// permissions for its keys fails, or in a dry run. A failure after some writes gives the problem
-/// import-incomplete, and those writes stay. Moves the body out of `call`.
+/// Runs the import, and returns 200 with a summary. Before the keys are written, it may create or change
+/// their collection; a sync afterwards deletes the keys that the file lacks. Nothing is written if the check
+/// of the file or of the permissions for its keys fails, or in a dry run. A failure after some writes gives
+/// the problem import-incomplete, and those writes stay. Moves the body out of `call`.
 http_response run_import(import_call& call, const import_permit& permit, const api_options& options,
                          import_host& host);
 

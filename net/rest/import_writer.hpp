@@ -12,7 +12,7 @@ namespace troupe::net {
 class import_writer {
 public:
   /// The most attempts at one request while there is no leader, or the node is overloaded or not ready. Until
-  /// something is written, there is only one attempt.
+  /// something is written, and once the node is stopping, there are no retries.
   static constexpr unsigned attempts_max = 10;
 
   /// `stamp` comes from the client's Idempotency-Key, if it sent one. Each bulk then has an idempotency key
@@ -35,10 +35,11 @@ public:
   /// which an earlier request with the same stamp did so. Returns nothing if none did, or if there is no
   /// stamp.
   parsed<std::optional<revision_t>> spend_stamp(const std::string& key);
-  /// Applies the deletions of a sync at once, as a bulk of their own. They do not count in written().
+  /// Applies the deletions of a sync at once, as a bulk of their own, without writing the waiting items
+  /// first. They do not count in written().
   parsed<command_result> apply(transaction deletions);
   /// Adds an item to the next bulk. If it does not fit, first writes the waiting items; if that fails, it is
-  /// not added.
+  /// not added. Call flush() after the last item: the destructor writes nothing.
   parsed<void> add(std::vector<operation> item) { return bulk_.add(std::move(item)); }
   /// Writes the waiting items, if there are any. They are dropped even if that fails.
   parsed<void> flush() { return bulk_.flush(); }

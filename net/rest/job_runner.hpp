@@ -26,16 +26,17 @@ public:
 
   /// Decides whether the body of an import is read, given a call that has only the header. Checks the
   /// caller's permissions and reserves room, and then has the gateway admit the upload or turn it away.
-  /// `length` is the size of the body, or 0 if it is not known.
+  /// `length` is the size of the body, or 0 if it is not known. Precondition: `call.file` is set.
   void admit(http_call&& call, std::uint64_t length, const http_exchange& exchange);
   /// Runs the import or the change by filter of a complete call on a new thread, and responds when it ends.
   /// Responds with 503 if too many run. Checks the permissions of an import again, since they may have
-  /// changed during the upload.
+  /// changed during the upload. Precondition: `call.file` or `call.change` is set.
   void start(http_call&& call, const http_exchange& exchange);
   /// Tells the running jobs, and those that begin later, that the node stops. They end soon, and still send a
   /// response.
   void drain();
-  /// Ends the running jobs without a response, and blocks until their threads have ended.
+  /// Ends the running jobs without a response, and blocks until their threads have ended. Undoes drain(), so
+  /// that jobs can run again after a restart.
   void close();
 
 private:
@@ -55,7 +56,8 @@ private:
   void ask_for_permit(const http_call& call, permit_handler then);
   /// Reserves `length` bytes for the body of an import, until the last copy of the result is destroyed. An
   /// unknown length (0) counts as api_options::import_bytes_max. Refuses with 503 if imports_max imports run,
-  /// if all bodies would exceed twice import_bytes_max, or if twice `length` does not fit into the memory.
+  /// if all bodies would exceed twice import_bytes_max, or if twice `length` does not fit into the memory; in
+  /// that last check an unknown length stays 0.
   parsed<std::shared_ptr<const void>> reserve(std::uint64_t length);
 
   frontend& front_;

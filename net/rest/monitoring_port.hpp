@@ -18,6 +18,7 @@ public:
   /// and pipelining, allows no CORS origins, and sets `api.metrics_text`.
   monitoring_port(frontend& front, http_gateway_options options, api_options api);
 
+  /// Binds the port with a new server, which replaces that of an earlier run.
   result<void> listen() override;
   void start() override { server_->start(); }
   void drain() override { server_->drain(); }

@@ -16,16 +16,20 @@ public:
   /// Replaces metrics_text and recent_metrics of the options with functions of its own.
   rest_mount(frontend& front, http_gateway& gateway, api_options options);
 
+  /// Accepts every request. Its route family is found later, by the translation.
   std::optional<route_family> serves(const http_request&) const override { return route_family::unknown; }
+  /// Returns true, because http_api::translate() makes the checks of check_request() once it knows the route.
   bool checks_requests() const override { return true; }
   /// Translates the request and passes it on. A large body is parsed on the parsing thread, unless it is an
   /// upload. `unrouted` is the exchange before its route family is known.
   void on_request(http_request&& request, const http_exchange& unrouted) override;
   /// Checks the header of an import, and lets the job_runner decide whether its body is read.
   void on_upload(const http_request& header, std::uint64_t length, const http_exchange& unrouted) override;
+  /// Returns the Last-Event-ID of an EventSource that reconnects to a watch, and otherwise nothing.
   std::optional<std::uint64_t> resumed_event(const http_request& request) const override;
   void start() override { sample_metrics(); }
   void drain() override { jobs_.drain(); }
+  /// Ends the running jobs without a response, blocks until their threads have ended, and stops both timers.
   void close() override;
 
 private:
@@ -44,7 +48,7 @@ private:
 
   /// Responds at once if the translation is a response. Otherwise starts the call as a job, a request with a
   /// password, a stream or a plain request. The deadline for the answer to a plain request counts from
-  /// `parsed_at`.
+  /// `parsed_at`. A request of the watch route is also added to watches_, for end_abandoned_watches().
   void pass_on(translation&& translated, const http_exchange& unrouted,
                frontend::clock::time_point parsed_at);
   /// Sends a plain request to the node, and responds with its rendered answer. A large answer goes through

@@ -31,13 +31,18 @@ public:
   /// the former one could never form.
   void disconnected(const std::string& address) { bootstrap_.disconnected(address); }
 
-  /// Carries out the output of the bootstrap until there is none left.
+  /// Carries out the output of the bootstrap until there is none left. If its record cannot be written, the
+  /// supervisor is asked to stop the node, but the result is `goes_on`.
   [[nodiscard]] progress carry_out();
 
 private:
+  /// Returns whether this node has to join the formed cluster of the listed node that has sent this hello.
+  /// That needs --form-or-join, and a node that has accepted no membership and is not a voter of that
+  /// cluster.
   bool is_cluster_to_join(const std::string& address, const raft::hello& theirs) const;
   /// Tells the Raft actor which nodes have met, if that has changed.
   void report();
+  /// Logs which nodes the cluster still waits for, if that has changed, but at most every five seconds.
   void log_missing();
 
   identity_context& ctx_;

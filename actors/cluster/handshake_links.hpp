@@ -16,12 +16,12 @@ public:
   handshake_links(identity_context& ctx, const identity_file& file) : ctx_(ctx), file_(file) {}
 
   /// Takes the links that the link manager has now. Returns the addresses whose former link is gone or
-  /// replaced.
+  /// replaced. They stay in connections() until the caller calls disconnected().
   std::vector<std::string> replace(links_ready ready);
   void connected(const link_state& up) { connections_[up.address] = up; }
   void disconnected(const std::string& address) { connections_.erase(address); }
   /// Asks the link manager for links to `addresses` and to the nodes of the cluster file, if these are not
-  /// the ones that it was last asked for.
+  /// the ones that it was last asked for. Does nothing until replace() has named a manager.
   void want(std::set<std::string> addresses);
 
   bool has_link_to(const std::string& address) const { return links_.contains(address); }

@@ -24,10 +24,20 @@ public:
   /// Chooses the first phase, by node.id and the options.
   void start();
 
+  /// Takes the present links, treats those that are gone or replaced as disconnected, and asks for the links
+  /// that this node wants.
   void handle(links_ready ready);
+  /// Forgets any former connection to that address, even if the link is up, and then tells the phase of the
+  /// new one, if any.
   void handle(const link_state& l);
+  /// Gives the message to advise() and then to the phase, or joins a cluster if it says that this node was
+  /// added. Advice from another node (a refusal with the reason `accept`) is only logged. Drops all messages
+  /// while peer_checking::awaits_log().
   void handle(const handshake_received& r);
+  /// Passes the answer to a ping on to peer_checking. Ignores it until the node is in a cluster.
   void handle(const link_answered& a);
+  /// Sets the time of the context, lets peer_checking act on it, and has the phase repeat its hellos every
+  /// raft::hello_period_ms.
   void handle(const tick& t);
   // The Raft actor sends these two only after cluster_formed.
   void handle(const members_known& m);
@@ -35,18 +45,19 @@ public:
 
   /// Records in node.id that the log has an entry. Returns false if that fails, which stops the node.
   [[nodiscard]] bool record_log_start() { return file_.record_log_start(); }
-  /// Records a feature level in node.id. Returns the level that the file names now, which is a lower one if
-  /// it could not be written.
+  /// Raises the feature level in node.id; it never lowers it. Returns the level that the file names now,
+  /// which is below `level` if it could not be written. Any error but a full disk also stops the node.
   feature_level record_level(feature_level level);
 
 private:
   /// Changes the phase if the bootstrap is over.
   void follow(cluster_founding::progress reached);
-  /// Joins a cluster if the message says that this node was added to it, and returns whether it says so.
+  /// Joins a cluster if the message says that this node was added to it, and the data directory has accepted
+  /// no membership yet. Returns whether both hold, even if node.id cannot be written, which stops the node.
   bool join(const raft::handshake_message& message);
   /// Tells the Raft actor of the cluster that node.id records, and begins to check peers.
   void become_formed(bool awaits_log = false);
-  /// Logs and sends the start_advice that a message calls for, if any.
+  /// Logs and sends the start_advice that a message calls for, if any. There is none with --form-or-join.
   void advise(const handshake_received& r);
   void disconnected(const std::string& address);
   void want_links();

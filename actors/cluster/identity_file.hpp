@@ -28,8 +28,8 @@ public:
   [[nodiscard]] bool record_members(membership members);
   /// Records that the log has an entry. Only the first call writes.
   [[nodiscard]] bool record_log_start();
-  /// Raises level() to `level`. If the disk is full, the level stays as it is, and the Raft actor asks again.
-  /// Any other error stops the node.
+  /// Raises level() to `level`, if that is higher. If the disk is full, the level stays as it is, and the
+  /// Raft actor asks again. Any other error stops the node.
   void raise_level(feature_level level);
 
 private:

@@ -15,9 +15,9 @@ class clean_stop {
 public:
   explicit clean_stop(raft_context& ctx) : ctx_(ctx) {}
 
-  /// Begins the stop: proposes a checkpoint, and transfers the leadership if this node leads. Sends
-  /// ready_to_stop when both are done, or at once if there is nothing to wait for. The supervisor limits the
-  /// wait.
+  /// Begins the stop: proposes a checkpoint if a key has a TTL of its own, and transfers the leadership if
+  /// this node leads. Sends ready_to_stop when both are done, or at once if there is nothing to wait for. The
+  /// supervisor limits the wait.
   void begin();
   /// Sends ready_to_stop, once, if the stop has begun and nothing is left to wait for. Call it after the
   /// output of the consensus core was processed.
@@ -25,7 +25,8 @@ public:
 
 private:
   /// Proposes a checkpoint: an entry that changes no key and only records log time. Returns false if there is
-  /// none to wait for, because no key is due to expire, the disk is full, or no leader got the proposal.
+  /// none to wait for, because no key has a TTL of its own (leases do not count), the disk is full, or no
+  /// leader got the proposal.
   bool propose_checkpoint();
   /// Returns whether the checkpoint is not yet durable here and may still become so, because entries are
   /// being written or there is a link to a leader.

@@ -31,7 +31,8 @@ private:
   bool has_caught_up();
   /// Sends the proposal to the leader, unless the last one is more recent than propose_again_ms.
   void propose();
-  /// Logs when the initial token expires, or that it was ignored because the cluster does not know it.
+  /// Logs the time at which the initial token expires, or that it was ignored because the cluster does not
+  /// know it.
   void log_outcome() const;
 
   raft_context& ctx_;

@@ -15,7 +15,8 @@ namespace troupe {
 inline constexpr feature_level ready_level = levels::expiry;
 
 /// Returns whether it takes an operator to reach this feature level: the level is held, or a member runs an
-/// older version. Precondition: the cluster has formed, and is below that level.
+/// older version. A member that is not connected counts as older once the cluster has left
+/// feature_level_first. Precondition: the cluster has formed, and is below that level.
 bool level_is_kept_below(const raft_context& ctx, feature_level level);
 /// Returns one sentence, for a refusal or the log, that says what the first administrator waits for.
 /// Precondition: access control is off.

@@ -28,7 +28,8 @@ public:
   /// the first one fits, which then needs apply_long_entry(). Also returns true if it stops at an
   /// unknown_entry(). Precondition: has_work(), and the last notice has been taken.
   bool apply_some();
-  /// Applies the next entry, however long that takes. Precondition: has_work().
+  /// Applies the next entry, however long that takes. If only a later version can apply it, it sets
+  /// unknown_entry() instead. Precondition: has_work().
   void apply_long_entry();
   /// Returns the notice for the Raft actor of what was applied since the last call, or nothing if no entry
   /// was.

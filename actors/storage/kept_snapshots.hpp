@@ -20,7 +20,7 @@ struct open_snapshots {
   std::optional<storage::snapshot_verifier> verified; ///< It reads the newest snapshot.
 };
 
-/// Returns whether a failed read shows that a file is damaged, and not that the disk fails.
+/// Returns whether a failed read shows that a file is damaged or missing, and not that the disk fails.
 inline bool is_snapshot_damage(const error& why) {
   return why.code == errc::corrupt || why.code == errc::not_found;
 }
@@ -39,12 +39,12 @@ public:
   /// old files. It keeps storage::snapshots_kept of them, but only one with `keep_only_newest` or with values
   /// on disk. `keep_only_newest` also closes the other files that followers and backups are reading.
   void add(const storage::snapshot_info& info, bool keep_only_newest = false);
-  /// Closes and removes all snapshots but the newest, or removes the newest if it is damaged. Call it when
-  /// the disk is full.
+  /// Closes and removes all snapshots but the newest, or, if the newest is damaged, removes only that one.
+  /// Call it when the disk is full.
   void free_space();
-  /// Handles a failed read of the snapshot with this index. If the file is damaged, it is closed; if it is
-  /// also the newest, the Raft actor is told to have it replaced, since the state in memory is intact. Any
-  /// other error stops the node.
+  /// Handles a failed read of the snapshot with this index. If the file is damaged or missing, it is closed;
+  /// if it is also the newest, the Raft actor is told to have it replaced, since the state in memory is
+  /// intact. Any other error stops the node.
   void read_failed(index_t snapshot, const error& why);
 
 private:

@@ -18,8 +18,8 @@ inline bool has_room_for_snapshot(node_memory& memory, std::uint64_t file_bytes)
 }
 
 /// Blocks until the snapshot fits, or the indexer has given up all its memory, but for at most about 30
-/// seconds. The caller sets node_memory::snapshot_needs_room first, which the indexer sees with its next
-/// tick.
+/// seconds. So the snapshot may still not fit afterwards. The caller sets node_memory::snapshot_needs_room
+/// first, which the indexer sees with its next tick.
 inline void wait_for_room(node_memory& memory, std::uint64_t file_bytes) {
   constexpr std::chrono::milliseconds step{50};
   constexpr std::chrono::seconds patience{30};

@@ -12,15 +12,19 @@ public:
   snapshot_writing(snapshotter_context& ctx, kept_snapshots& kept) : ctx_(ctx), kept_(kept) {}
 
   /// Begins a snapshot by asking the storage actor for a read view; a snapshot_report tells the Raft actor
-  /// the outcome. Does nothing while a snapshot is being written, whose report then answers this trigger too.
+  /// the outcome. With `keep_only_newest`, it first calls kept_snapshots::free_space(). Does nothing while a
+  /// snapshot is being written, whose report then answers this trigger too.
   void begin(const snapshot_trigger& asked);
 
   // The answers of the storage actor.
   /// Begins the file, and asks for the first chunk. If nothing was applied since the newest snapshot, and
-  /// that is of the wanted kind, it reports that one instead. Gives up if no read view was free.
+  /// that is of the wanted kind, it reports that one instead. Gives up if no read view was free. An error of
+  /// the disk goes to write_failed(). Precondition: begin() has asked for this view, and the snapshot has not
+  /// been given up.
   void view_opened(const read_view_opened& opened);
   /// Appends the chunk, which it moves from, and then asks for the next one or finishes the file. Gives up if
-  /// the read view has expired.
+  /// the read view has expired. An error of the disk goes to write_failed(). Ignores the chunk if no snapshot
+  /// is being written.
   void chunk_arrived(read_view_chunk& chunk);
   /// Gives up the present snapshot, if any, because a request to the storage actor has failed or timed out.
   void storage_failed(const std::string& why);
@@ -36,7 +40,7 @@ private:
   /// read and included.
   result<void> append(storage::sparse_chunk chunk);
   /// Makes the file durable, after the values that a sparse one refers to, adds it to the kept snapshots, and
-  /// reports it.
+  /// reports it. An error of the disk goes to write_failed() instead.
   void finish();
   /// Closes the read view and forgets the present snapshot. That also removes its file if it is unfinished.
   void close_view();

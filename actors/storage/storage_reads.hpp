@@ -30,8 +30,8 @@ public:
                 answer_collector& answers, outbox out)
       : options_(options), machine_(machine), answers_(answers), out_(std::move(out)) {}
 
-  /// Takes the reads out of the batch. They begin, as far as the work of one turn allows, if the batch's
-  /// index is applied, and otherwise wait for it.
+  /// Takes the reads out of the batch. They wait until the batch's index is applied. Then they begin as far
+  /// as the work of one turn allows, and the others are queued for step().
   void accept(query_batch& batch);
   /// Goes on with the reads that have waited for the entries which are applied now.
   void applied();
@@ -45,7 +45,7 @@ public:
   void time_passed(std::int64_t now_ms);
 
   /// Discards the progress of the reads that have begun, and queues them again. Call it when the state is
-  /// replaced.
+  /// replaced. Paged reads keep their holds, and so read their further pages from the former state.
   void begin_again();
   /// Refuses the begun and the queued reads with `why`, and drops the holds of paged reads, so that none
   /// keeps the state alive. Reads that wait for an entry or a revision keep waiting.
@@ -73,7 +73,8 @@ private:
   /// Refuses the read, and records that for the audit log.
   void deny(const routed_query& q, refusal why);
   /// Answers the read, through a value reader if a value is on disk and not in the cache. If its revision
-  /// does not exist yet and it has `wait_for_revision`, it waits for that instead.
+  /// does not exist yet and it has `wait_for_revision`, it waits for that instead. It also records a page of
+  /// a paged read in pages_, and adds the compacted writes that local_options::resumes_from asks for.
   void finish(routed_query q, query_result found);
   /// Answers a read-only transaction, through a value reader if a value is on disk and not in the cache.
   void finish(const routed_query& q, command_result found);

@@ -14,7 +14,8 @@ public:
   /// Does one step of writing and erasing. A full disk is reported to the Raft actor, and any other error
   /// stops the node. `disk_full` says that the log has found the disk full too.
   void tend(bool disk_full);
-  /// Checks about so many further bytes. Damage is logged, and the node goes on with what it can read.
+  /// Checks about so many further bytes. Damage and all other errors are only logged, and the node goes on
+  /// with what it can read.
   void verify_next(std::size_t bytes);
 
 private:

@@ -27,7 +27,8 @@ public:
 
   /// Takes over a linearizable read that shows the time left of leases, asks the leader, and returns true.
   /// Returns false if it has to be served as an ordinary read: it is stale or shows no such time, the feature
-  /// level is too low, or too many reads wait.
+  /// level is too low, or too many reads wait. Precondition: the request's caller is authorised by this
+  /// node's access table.
   bool accept(const request& r, const read_request& read, const answer_sink_actor& caller);
   /// Answers a follower's question with a lease_times_answer, once a majority has confirmed that this node
   /// leads. Otherwise there is no answer, and the follower asks again.
@@ -36,6 +37,7 @@ public:
   /// `a`. Ignores an answer for another incarnation, or for a read that no longer waits.
   void leader_answered(lease_times_answer& a);
   /// Asks again where the leader has changed or not answered, and refuses reads whose deadline has passed.
+  /// Call it several times a second.
   void ask_again_and_refuse_overdue();
 
 private:

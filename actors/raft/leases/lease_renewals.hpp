@@ -42,6 +42,7 @@ public:
 
   /// Takes a client's renewal and submits it; `caller` is later answered with those of the leases that exist.
   /// Refuses it at once if it names no lease, the feature level has no leases, or too many renewals wait.
+  /// Precondition: the request's caller is authorised by this node's access table.
   void accept(const request& r, const renew_leases_request& what, const answer_sink_actor& caller);
   /// Counts a follower's renewal, and sends it a renewal_counted once a majority has confirmed the
   /// leadership. If the caller has other permissions here than at the follower, it counts nothing and says so
@@ -53,6 +54,7 @@ public:
   void leader_answered(const renewal_counted& a);
 
   /// Records committed entries that are given to the storage actor, and answers the renewals that it now can.
+  /// Precondition: `entries` is not empty.
   void applying(const std::vector<entry>& entries);
   /// Records an applied batch, and answers the renewals that have waited for it.
   void applied(const applied_notice& notice);
@@ -106,13 +108,14 @@ private:
   /// actor, submits it again as a member, or lets it wait for entries. A renewal whose caller is no longer
   /// authorised goes to the storage actor without a verdict, to be refused. `w` may be invalid afterwards.
   void try_to_answer(waiter& w);
-  /// Tries again to answer the counted renewals whose awaited entry is applied, or that await a later turn.
+  /// Tries again to answer the counted renewals whose awaited entry or own index is applied, or that await a
+  /// later turn. Begins a new turn of renewal_answers first.
   void answer_those_that_wait();
   /// Removes a counted renewal, and has the storage actor answer it when its index is applied. Its leases are
   /// kept alive until then.
   void pass_to_storage(const waiter& w);
   /// Counts the renewal again, here or at the leader, if count_again_ms have passed. Nobody waits for the
-  /// leader's answer to this.
+  /// leader's answer to this. Does nothing on a leader if the caller is no longer authorised.
   void keep_alive(renewal& r);
 
   raft_context& ctx_;

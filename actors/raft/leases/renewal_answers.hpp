@@ -27,7 +27,9 @@ public:
   /// users, which the leader has not renewed for it. This node then has to make that request as a member.
   using verdict = std::variant<query_result, renew_leases_request, must_wait, must_ask_storage>;
 
-  /// Records committed entries that were given to the storage actor.
+  /// Records committed entries that were given to the storage actor, in the order of the log. If they do not
+  /// follow those of the last call, a snapshot has covered the gap, and the earlier ones are forgotten.
+  /// Precondition: `entries` is not empty.
   void applying(const std::vector<entry>& entries) { unapplied_.add(entries); }
   /// Updates the copy of the leases, and forgets the applied entries. The copy begins with the first notice
   /// that has all leases.

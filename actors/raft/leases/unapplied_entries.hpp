@@ -20,8 +20,8 @@ public:
   /// decode_upto() begins no further entry once it has decoded so many bytes since begin_turn().
   static constexpr std::size_t turn_bytes = 2U << 20;
 
-  /// Records entries that were given to the storage actor; there must be at least one. If they do not follow
-  /// last(), a snapshot has covered the gap, and all earlier entries are forgotten.
+  /// Records entries that were given to the storage actor; there must be at least one. If they begin later
+  /// than right after last(), a snapshot has covered the gap, and all earlier entries are forgotten.
   void add(const std::vector<entry>& entries);
   /// Forgets the entries up to this one.
   void applied(index_t index);

@@ -35,7 +35,7 @@ public:
   /// Returns whether a flush waits for the outcome of a round that has begun.
   bool round_is_awaited() const { return in_round_ != 0; }
   /// Answers the flushes that arrived before the last round began. An empty `problem` means that the archive
-  /// reaches the revision `archived`.
+  /// reaches the revision `archived`. With any other, they are refused.
   void round_ended(revision_t archived, const std::string& problem);
   /// Forgets the flushes that this node has noted as the leader. Their nodes ask again.
   void leader_changed();

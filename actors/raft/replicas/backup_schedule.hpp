@@ -21,24 +21,28 @@ public:
   /// Records that an uploader has started, perhaps in place of another, and begins anew as leader_changed()
   /// does.
   void uploader_started();
-  /// Abandons the present round, and tells the uploader to stop unless the node is stopping and not
-  /// quarantined. Rounds begin anew if this node leads, has an uploader and is not quarantined. Also call it
-  /// when this node is quarantined or released.
+  /// Abandons the present round, and forgets the flushes that wait for one. If this node ran rounds, it tells
+  /// the uploader to stop, except during a stop of a node that is not quarantined. Rounds begin anew if this
+  /// node leads, has an uploader and is not quarantined. Also call it when this node is quarantined or
+  /// released.
   void leader_changed();
-  /// Notes the commit time of entries that are about to be applied, while this node leads or stops.
+  /// Notes the commit time of entries that are about to be applied, while this node runs rounds or stops.
+  /// Precondition: `entries` is not empty.
   void committed(const std::vector<entry>& entries) {
     if (leading_ || stop_) note_commit(entries);
   }
-  /// Updates the status from the uploader's report. If that answers the order, it ends the round, plans a
-  /// snapshot if a full backup is wanted, and answers the flushes whose outcome is known. Ignores the report
-  /// unless this node leads in its term.
+  /// Updates the status from the uploader's report, and tells the snapshot schedule how much of the log the
+  /// archive still needs. If that answers the order, it ends the round, plans a snapshot if a full backup is
+  /// wanted, and answers the flushes whose outcome is known. Ignores the report unless this node leads in its
+  /// term.
   void uploader_reported(const upload_progress& progress);
   /// Takes over the status that the leader reports, and how much of the log the archive still needs. From a
   /// follower's report, a leader takes the status only if it has no target itself. Notes it as a problem if
   /// the sender has another target or key. A follower ignores the reports of other followers.
   void peer_reported(const node_id& from, const backup_progress& progress);
   /// Forwards waiting flushes. On the leader, it also moves the round on as far as it can, or begins one when
-  /// log_every_ms have passed, a new snapshot exists, or a flush waits. Call it several times a second.
+  /// log_every_ms have passed, a new snapshot exists, or a flush waits. It notes an upload that takes longer
+  /// than upload_ms_max as a problem. Call it several times a second.
   void advance();
   /// Sends the status to all peers if this node leads. A follower sends its own to the leader only if it
   /// hears none from there, or if their settings differ. Does nothing without a target. Call it about once a
@@ -103,8 +107,9 @@ private:
   };
 
   bool is_on() const { return !ctx_.options.backup.target.empty(); }
-  /// Records the present time as the commit time of the entries. times_ gets only those of this leader's
-  /// term, because entries of earlier terms may have been committed long ago.
+  /// Records the present time as the commit time of the entries. During a stop, last_upload::seen gets all of
+  /// them. While this node runs rounds, times_ gets those of its own term; entries of earlier terms may have
+  /// been committed long ago. Precondition: `entries` is not empty.
   void note_commit(const std::vector<entry>& entries);
   /// Gets the snapshot that a full backup waits for: requests one, once, and has a round begin when it
   /// exists. Gives the full backup up if that request has produced none.
@@ -120,7 +125,7 @@ private:
   /// the snapshot for a full backup if it is ready.
   void fix_order();
   /// Sends the order that ends the uploader. It covers the applied entries; it names no entry if this node is
-  /// quarantined, or knows no time for them.
+  /// quarantined, or knows no time for them. Precondition: stop_ is set.
   void send_last_order();
   /// Returns the Unix time for the entry `index`: the later of `confirmed_ms` and its commit time, if that is
   /// known.

@@ -59,6 +59,7 @@ private:
   void begin(std::optional<comparison> first);
   /// Records an answer without a hash for `node`, with the reason `why`, so that the running round neither
   /// waits for that node nor compares it. Does nothing if the node has an answer already, or is no member.
+  /// Precondition: runs().
   void leave_out(const node_id& node, std::string why);
   /// Judges the hashes and ends the round. If a first round has found a difference, it begins the second.
   /// Otherwise it sends the result to all connected peers and to this node. Read replicas without a hash are

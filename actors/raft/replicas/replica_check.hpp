@@ -35,8 +35,8 @@ public:
     if (leading_) leading_->answered(from, answer);
   }
   /// Logs the result of a comparison, updates the state of each compared node, including this one, and
-  /// answers the requests that wait for it. A node returns to `agrees` only if a majority of the voters
-  /// agrees.
+  /// answers the requests that wait for it. A node returns to `agrees` only if it agrees together with a
+  /// majority of the voters; otherwise its state can only get worse.
   void finished(const comparison_done& done);
   /// Records the state that a member reports of itself. Takes over its time of the last comparison if this
   /// node knows of none.

@@ -27,8 +27,8 @@ bool has_difference(const comparison& done);
 bool has_majority(const membership& members, const comparison& done);
 
 /// Returns the final result of a comparison that found a difference, and of the `second` that was to confirm
-/// it. That is `first` if the second found no difference. Otherwise it is `second`, in which a node is
-/// quarantined if it differed from a majority both times.
+/// it. That is `first`, with its difference but no further quarantine, if the second found no difference.
+/// Otherwise it is `second`, in which a node is quarantined if it differed from a majority both times.
 comparison confirmed(const membership& members, const comparison& first, comparison second);
 
 } // namespace troupe

@@ -56,6 +56,7 @@ public:
   std::vector<std::uint64_t> to_estimate();
   /// Takes the estimates for the writes of the last to_estimate(), in their order. If there are fewer, the
   /// other writes will be returned again. Removes and returns the writes that turn out to be light.
+  /// Precondition: there are not more estimates than writes.
   std::vector<std::uint64_t> estimated(const std::vector<storage::work_t>& work);
   /// Removes and returns the oldest write if it fits into the window. Otherwise it returns nothing, even if a
   /// later one would fit.

@@ -19,7 +19,8 @@ public:
   /// names and the cluster lacks so far.
   bool is_awaited_by(const request& r) const { return is_awaited() && depends_on_model(r); }
   /// Ends the waiting for good once a leader has been known for patience_ms, or if this node has restarted
-  /// under a leader that was there before. Call it several times a second.
+  /// under a leader that was there before. Warns if the patience ends while the model is still awaited, and
+  /// all committed entries are applied. Call it several times a second.
   void time_passed();
 
 private:

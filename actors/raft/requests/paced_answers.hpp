@@ -26,7 +26,8 @@ public:
   explicit paced_answers(raft_context& ctx) : ctx_(ctx) {}
 
   /// Answers a write that has been applied. The answer waits if it was a successful bulk write, not a
-  /// replayed one, and the range of its keys overlaps the congested keys. Otherwise it is sent at once.
+  /// replayed one, the range of its keys overlaps the congested keys, and fewer than waiting_max answers
+  /// wait. Otherwise it is sent at once.
   void answer_write(const pending_write& w, command_result result);
   /// Replaces the key ranges in which the indexer has a backlog, and sends the answers that no longer have to
   /// wait.

@@ -25,8 +25,9 @@ public:
   /// Returns whether this node has applied a read index, and has since then always had a leader and never
   /// been behind.
   bool keeps_up() const { return keeps_up_; }
-  /// Answers a probe of the keys, now or later, as try_to_answer() says. The probe is not sent to the storage
-  /// actor, which may be busy with a later entry.
+  /// Answers a probe of the keys, now or later, as try_to_answer() says, or refuses it as overloaded if
+  /// waiting_max probes wait. The probe is not sent to the storage actor, which may be busy with a later
+  /// entry.
   void add(index_t read_index, const routed_query& probe);
   /// Updates keeps_up(), and answers or refuses the waiting probes that it can. Call it when entries have
   /// been applied, and several times a second.

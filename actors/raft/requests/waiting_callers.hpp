@@ -45,7 +45,8 @@ public:
     const auto found = all_.find(number);
     return found != all_.end() ? &found->second : nullptr;
   }
-  /// Removes the waiter and returns it. Its caller gets no answer: whoever takes it owes that.
+  /// Removes the waiter and returns it. Its caller gets no answer: whoever takes it owes that. `w` is invalid
+  /// afterwards.
   waiter take(const waiter& w) {
     weight_left_ += w.weight;
     return std::move(all_.extract(w.number).mapped());
@@ -53,7 +54,7 @@ public:
   /// Gives the waiter a new number, so that answers to its old one find nobody, and returns it. It keeps its
   /// deadline, and counts as the newest. `w` is invalid afterwards.
   waiter& renumber(const waiter& w) { return add(take(w)); }
-  /// Answers the waiter's caller with `body`, and removes the waiter.
+  /// Answers the waiter's caller with `body`, and removes the waiter. `w` is invalid afterwards.
   void reply(const waiter& w, decltype(answer::body) body) {
     ctx_.answers.add(w.caller, answer{w.id, std::move(body)});
     take(w);

@@ -20,10 +20,12 @@ public:
   /// seconds. Call it on followers too: it takes the samples that any of them needs once it leads.
   void compact_by_bytes();
   /// Proposes a compaction of the revisions that are too old or too many, or of all history while the disk is
-  /// full. Otherwise it does nothing while memory is short, since memory_space then has all history
-  /// compacted. Call it about once a second while this node leads.
+  /// full. If memory is short and the disk is not full, it does nothing, since memory_space then has all
+  /// history compacted. It does not wait for `proposer` to be ready. Call it about once a second while this
+  /// node leads.
   void compact_by_age();
-  /// Proposes a compaction of all history. `cause` completes the warning, after the word "because".
+  /// Proposes a compaction of all history, if there is any, without waiting for `proposer` to be ready.
+  /// `cause` completes the warning, after the word "because".
   void compact_all(std::string_view cause) { compact(ctx_.facts.revision, cause); }
   /// Resets the policy after a snapshot was installed, since its samples count the bytes of the former state.
   void state_replaced() { policy_ = history_policy{ctx_.options.history}; }

@@ -20,8 +20,8 @@ public:
   /// `facts` must outlive this object, which always reads their present values.
   memory_guard(const raft_options& options, const storage_facts& facts);
 
-  /// Counts the bytes that were written, and updates the verdict. Measures once 256 KiB have been written
-  /// since the last measurement. Call it after each applied batch.
+  /// Counts the bytes that were written, and updates the verdict. If there is a limit, it measures once 256
+  /// KiB have been written since the last measurement. Call it after each applied batch.
   void state_changed();
   /// Measures, and does not count the new state as written bytes. Call it after a snapshot was installed.
   void state_replaced();
@@ -38,13 +38,14 @@ public:
   void peer_lost(const node_id& peer);
   /// Sets the memory quota of the cluster, in logical bytes, and updates the verdict.
   void set_quota(std::uint64_t bytes);
-  /// Updates the verdict from the facts and the last measurement, without measuring. Call it after a change
-  /// of the facts that none of the methods above covers.
+  /// Updates the verdict from the facts and the last measurement, without measuring, and publishes the
+  /// logical bytes in node_memory::data_bytes. Call it after a change of the facts that none of the methods
+  /// above covers.
   void judge();
 
   const memory_verdict& verdict() const { return verdict_; }
   /// Returns the logical bytes that the state may have: the smallest quota of all voters, as given to
-  /// set_quota().
+  /// set_quota(). Before the first call of that, it is this node's own quota.
   std::uint64_t quota() const { return settings_.quota; }
   /// Returns whether the copies of a command of this size could take the process beyond its ceiling before
   /// the command is applied. Always false up to 64 KiB, and without a limit.

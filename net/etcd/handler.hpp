@@ -45,7 +45,8 @@ public:
 
   /// Sends a request to the node, and calls then(answer_body&) with its answer or refusal, perhaps before
   /// this returns. If `then` throws bad_request, the call ends with that status. `whole_answer` is as in
-  /// submit_options.
+  /// submit_options. Each answer may raise etcd_context::compacted_by_client first. Precondition: no other
+  /// request of submit() is open; `then` may submit the next one.
   template <class Then>
   void submit(request&& asked, Then then, bool whole_answer = false) {
     const auto id = front().submit(std::move(asked), {.whole_answer = whole_answer},
@@ -66,8 +67,9 @@ public:
         whole_answer);
   }
   /// Proposes a command, and calls then(command_result&) once it is applied; any other outcome ends the call.
-  /// The results are not dropped for lack of memory, because an error would be false once the command is
-  /// applied. Throws as write_of() does.
+  /// A transaction whose comparisons fail is applied too: check command_result::succeeded. The results are
+  /// not dropped for lack of memory, because an error would be false once the command is applied. Throws as
+  /// write_of() does.
   template <class Then>
   void apply(const command& proposed, Then then) {
     may_have_effect_ = true;
@@ -77,8 +79,8 @@ public:
   void apply(transaction txn, Then then) {
     apply(command{{}, {}, std::move(txn)}, std::move(then));
   }
-  /// Runs a transaction that only reads, and calls then(command_result&) with all its results. A failure, or
-  /// results that were dropped, end the call.
+  /// Runs a transaction that only reads, and calls then(command_result&) with all its results. An error, or
+  /// results that were dropped, end the call; comparisons that fail do not. Throws as write_of() does.
   template <class Then>
   void read(transaction txn, consistency mode, Then then) {
     submit(reading(std::move(txn), mode),
@@ -115,7 +117,8 @@ protected:
   /// the client has asked for that (rpc_metadata::requires_leader).
   void end_without_leader();
   /// Decodes a message of the client into `into`. Throws bad_request if the message is invalid or too large,
-  /// if there is no memory to decode it, or if the client requires a leader and that is missing.
+  /// if there is no memory to decode it, or if the client requires a leader and that is missing. Memory for a
+  /// large decoded message stays reserved until the next parse() or the end of the handler.
   void parse(std::string_view bytes, google::protobuf::Message& into);
   /// Runs the action. If that throws bad_request, ends the call with its status.
   template <class Action>
@@ -152,6 +155,8 @@ public:
   using request_type = Request;
   using handler::handler;
 
+  /// Parses the message into `request_` and calls run(). If either throws bad_request, the call ends with
+  /// that status.
   void on_message(std::string_view bytes) final {
     guarded([&] {
       parse(bytes, request_);

@@ -24,20 +24,28 @@ public:
       : front_(front), gateway_(gateway), exchange_(exchange), row_(row), metadata_(metadata),
         over_(std::move(over)) {}
 
-  /// Takes the handler, and begins to give it the requests, which are encoded protobuf.
+  /// Takes the handler, and begins to give it the requests, which are encoded protobuf. The call may end
+  /// before this returns. For a method with rpc_method::may_wait it also starts watch_client().
   void start(std::unique_ptr<rpc_handler> handler, std::vector<std::string> requests);
 
   const rpc_metadata& metadata() const override { return metadata_; }
   std::string client_address() const override {
     return gateway_.server(exchange_).client_address(exchange_.token);
   }
+  /// Queues a message as JSON, as send_pieces() does.
   void send(std::string&& start, shared_bytes rest) override;
   /// Queues a message as JSON. One of frontend::large_answer_bytes or more is converted outside of the event
   /// loop; the messages keep their order.
   void send_pieces(std::vector<message_piece>&& pieces) override;
+  /// Ends the call once the pending conversions are done; see send_status(). If a method with one response
+  /// ends with an error, a queued response is dropped. Ignored if the call is already finished or over.
   void finish(rpc_status status) override;
+  /// Returns whether any message is being converted or waits to be written, however small it is.
   bool congested() const override { return !lines_.empty() || converting_ != 0; }
+  /// Returns whether the call is finished or the client has left. In the first half second, a client that has
+  /// closed its sending side together with its request has not left; after that, any close counts.
   bool given_up() const override;
+  /// Stops the delivery of requests to the handler, or has feed() resume it in a later turn of the loop.
   void pause_reading(bool paused) override;
 
 private:

@@ -26,7 +26,11 @@ public:
                   etcd_mount_options options = {});
   ~etcd_json_mount() override;
 
+  /// Returns the label in the metrics if the request is for this mount: any path below /v3/ or /v3beta/, and
+  /// a read of /version or /health. At the etcd port it also takes reads of /livez and /readyz, and /metrics.
   std::optional<route_family> serves(const http_request& request) const override;
+  /// Answers with a page, or starts the call that the path below /v3/ names. The wrong HTTP method gets 405,
+  /// a known method of etcd that is not served 501, and an unknown path 404.
   void on_request(http_request&& request, const http_exchange& exchange) override;
 
 private:

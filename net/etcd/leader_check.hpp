@@ -17,13 +17,13 @@ public:
   explicit leader_check(frontend& front) : front_(front) {}
 
   /// Watches a stream until remove(), which must come before the call is destroyed. The call must not be one
-  /// that writes.
+  /// that proposes commands; it may send messages.
   void add(rpc_call& stream);
   void remove(rpc_call& stream) { streams_.erase(&stream); }
 
 private:
-  /// Ends all streams with errors::no_leader if the leader is missing. Runs every 250 ms while there are
-  /// streams.
+  /// Ends all streams with errors::no_leader and forgets them, if the leader is missing. Runs every 250 ms
+  /// while there are streams.
   void look();
 
   frontend& front_;

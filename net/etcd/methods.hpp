@@ -33,16 +33,29 @@ method_row row(std::string_view path, std::string_view json_path) {
   return row<function_handler<Request, serve>, Response>(rpc_method{path}, json_path);
 }
 
-// These return the rows of one file each, for all_methods().
+// The parts of all_methods(), each from a file of its own.
+
+/// Returns the row of KV/Range.
 method_row range_method();
+/// Returns the rows of Put, DeleteRange, Txn and Compact of the service KV.
 std::vector<method_row> write_methods();
+/// Returns the row of Watch/Watch.
 method_row watch_method();
+/// Returns the rows of LeaseGrant, LeaseRevoke, LeaseKeepAlive, LeaseTimeToLive and LeaseLeases.
 std::vector<method_row> lease_methods();
+/// Returns the rows of Lock and Unlock, and of Campaign, Proclaim, Leader, Observe and Resign.
 std::vector<method_row> lock_and_election_methods();
+/// Returns the rows of Cluster/MemberList, and of Status, Alarm, HashKV, Defragment and MoveLeader of the
+/// service Maintenance.
 std::vector<method_row> cluster_methods();
+/// Returns the row of Auth/Authenticate.
 method_row authenticate_method();
+/// Returns the rows of the other methods of Auth: they manage users and roles, and show or switch whether
+/// access control is on.
 std::vector<method_row> user_and_role_methods();
+/// Returns the row of Maintenance/Snapshot.
 method_row snapshot_method();
+/// Returns the rows of Check and Watch of gRPC's own service Health, which have no JSON path.
 std::vector<method_row> health_methods();
 
 /// Returns the rows of all methods, in the order of etcd_service::methods().

@@ -31,13 +31,13 @@ public:
     /// open, its result is awaited first. A key that has been written again since then stays.
     ~owner();
 
-    /// Submits a write of the key, and notes from `removable` whether the key is to be removed in the end.
-    /// Calls `then` with the answer, perhaps at once, unless the owner is gone by then. The time-out of
-    /// `asked` is replaced by one hour, since a write that timed out could still create the key. Only one
-    /// write may be open at a time.
+    /// Submits a write of the key, and notes from `removable` whether the key is to be removed in the end; a
+    /// write that is not applied leaves the earlier decision as it is. Calls `then` with the answer, perhaps
+    /// at once, unless the owner is gone by then. The time-out of `asked` is replaced by one hour, since a
+    /// write that timed out could still create the key. Only one write may be open at a time.
     void write(request&& asked, removable_key removable, std::function<void(answer_body&)> then);
     /// Leaves the key in place when the owner is destroyed. Call it when the client is told that it is first
-    /// in the queue.
+    /// in the queue. No write may be open or follow, because its result would decide anew.
     void keep() { entry_->removal.reset(); }
 
   private:

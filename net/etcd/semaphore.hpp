@@ -41,7 +41,7 @@ public:
   explicit semaphore(std::size_t slots) : free_(slots) {}
 
 private:
-  /// Gives a free slot to the first waiting ticket, if there are both.
+  /// Gives a free slot to the first waiting ticket, if there are both, and calls its `go`.
   void admit() {
     if (free_ == 0 || waiting_.empty()) return;
     auto& next = *waiting_.front();

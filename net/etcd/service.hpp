@@ -59,11 +59,15 @@ struct etcd_context {
 
 class etcd_service final : public rpc_service {
 public:
+  /// Registers the metric of open watches, and turns off protobuf's logging for the whole process.
   etcd_service(frontend& front, etcd_service_options options);
 
   std::span<const rpc_method> methods() const override;
   std::unique_ptr<rpc_handler> open(std::size_t method, rpc_call& call) override;
+  /// Returns UNIMPLEMENTED. For a known method of etcd, the message names what does the job in troupe.
   rpc_status unknown_method(std::string_view path) const override;
+  /// Returns `request_bytes_max` plus 512 KiB. A message between the two sizes reaches its handler, which
+  /// refuses it with etcd's own error.
   std::size_t message_bytes_max() const override;
 
 private:

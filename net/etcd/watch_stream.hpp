@@ -20,10 +20,16 @@ public:
   static constexpr std::chrono::seconds notify_interval{5};
 
   watch_stream(etcd_context& context, rpc_call& call) : handler(context, call) { end_without_leader(); }
+  /// Calls stop_feeding() for each watch. The client is sent nothing.
   ~watch_stream() override;
 
+  /// Begins a create, cancel or progress request, and pauses reading until request_done(). A message that is
+  /// none of these is ignored. One that parse() refuses ends the stream.
   void on_message(std::string_view bytes) override;
+  /// Notes that the client sends no more requests. Its watches go on; the call is finished once none is left
+  /// and no request is in progress.
   void on_half_close() override;
+  /// Resumes the feeds of the stalled watches, and calls go_on().
   void on_writable() override;
 
 private:
@@ -60,7 +66,8 @@ private:
   };
 
   /// Submits a linearizable read, and calls `then` with the answer. Makes it a stale read if no leader is
-  /// known, or repeats it as one after an outage or a second without an answer.
+  /// known, or repeats it as one after an outage or a second without an answer. `asked` must hold a
+  /// read_request. `then` may get a refusal.
   void read_newest(request asked, const std::function<void(answer_body&)>& then);
   /// Begins a create request: reads the range's history, which checks the permission, and goes on with
   /// begin(). A caller who is not authenticated or not permitted has the watch refused; other failures end
@@ -71,7 +78,7 @@ private:
   /// that is in use.
   void begin(watch&& next, const query_result& history);
   /// Starts the feed of the watch, for the events after `complete`. Cancels the watch if the node has too
-  /// many.
+  /// many, which destroys `one`.
   void follow(watch& one);
   /// Answers a create request with a response that has both `created` and `canceled`, and completes the
   /// request. The stream stays open.
@@ -89,7 +96,8 @@ private:
   void on_update(watch& one, watch_update&& update);
   /// Handles the end of a feed, or the refusal of a read for the watch. After a compaction it calls
   /// check_history(). Events that cannot be sent end the watch as compacted, and a lost permission cancels
-  /// it. Any other refusal ends the whole stream.
+  /// it. Any other refusal ends the whole stream. `why` must hold a watch_result or a refusal. `one` may be
+  /// destroyed when this returns.
   void on_end(watch& one, const answer_body& why);
   /// Asks the feed for its next update. While the call is congested, marks the watch as stalled instead, and
   /// on_writable() tries again.
@@ -100,7 +108,8 @@ private:
   /// Cancels the feed and the open read of a watch, and takes it out of the metric. Call it once for each
   /// watch.
   void stop_feeding(const watch& one);
-  /// Removes the watch, which must exist, and sends `last` as its final response.
+  /// Removes the watch, which must exist, and sends `last` as its final response. References to the watch are
+  /// invalid afterwards. Then calls go_on(), which may finish the call.
   void end(std::int64_t id, const pb::WatchResponse& last);
   /// Returns a response with only the watch id and a header for `revision`. Raises `announced_` to that
   /// revision.
@@ -110,15 +119,19 @@ private:
   /// revision. If `from` is compacted, it also asks for query_result::compacted_writes.
   request history_request(const watch_request& wanted, revision_t from, consistency mode) const;
   /// Submits a read for one watch, which runs beside the client's requests, and calls then(watch&, Result&)
-  /// with the answer. A refusal goes to on_end() instead. Neither is called if the watch ends before.
+  /// with the answer, whose `code` it has to check. A refusal goes to on_end() instead. Neither is called if
+  /// the watch ends before.
   template <class Result, class Then>
   void read_for(watch& one, request&& asked, Then then);
-  /// Reads how much history this node has for the watch, and goes on with follow_if_possible().
+  /// Reads how much history this node has for the watch, and goes on with follow_if_possible(). `one` may be
+  /// destroyed when this returns.
   void check_history(watch& one);
   /// Continues the watch after `complete` if it can be shown to miss no event, and otherwise ends it as
-  /// compacted. If its next revision is compacted, it can go on when its range has not been written since. It
-  /// can also go on, unless it wants previous values, when that revision is the newest or its puts are the
-  /// only such writes: these puts are then read from the keys and sent as events.
+  /// compacted, which destroys `one`. If only the previous values of its next revision are gone, those events
+  /// are sent without them. If the events are gone too, it can go on when no client has compacted beyond that
+  /// revision and the range has not been written from it on. It can also go on, unless it wants previous
+  /// values, when that revision's puts are the only such writes, or it has been the newest since the watch
+  /// was created: the puts are then read from the keys and sent as events, if they fit in one page.
   void follow_if_possible(watch& one, const query_result& history);
   /// Sends the events of revision `at` without previous values, and then starts the feed. A client has
   /// compacted to this revision, so the values that it replaced are gone.
@@ -136,15 +149,16 @@ private:
   void begin_progress();
   /// Checks that each watch with an id from `from_id` on has sent all events up to `progress_`, and then
   /// sends the progress response. It asks the node about those that are behind, because the feed of a quiet
-  /// watch is silent for seconds. Gives up without a response if such a watch is stalled or reading, or if
-  /// asking fails.
+  /// watch is silent for seconds. Gives up without a response if such a watch is stalled or has an open
+  /// read_for(), or if asking fails. Either way it ends with end_progress(). Precondition: `progress_` is
+  /// set.
   void confirm_progress(std::int64_t from_id);
   /// Calls confirm_progress() after a short pause, in which a watch can catch up.
   void confirm_progress_soon(std::int64_t from_id);
   /// Completes the progress request, answered or not, and sends the events that were held back.
   void end_progress();
   /// Sends the events of the update up to `progress_`, and keeps the others in watch::held. The feed waits
-  /// until end_progress().
+  /// until end_progress(). Precondition: `progress_` is set.
   void hold_back(watch& one, watch_update&& update);
 
   std::map<std::int64_t, watch> watches_;

@@ -14,16 +14,25 @@ public:
   /// client gets grpc_context::advice.
   grpc_connection(grpc_context& context, bool certificate_users, listener* http1, accepted_socket&& accepted);
 
+  /// Sets the deadline for the client's first SETTINGS, and starts the session: after the TLS handshake, if
+  /// the port has TLS.
   void start() override;
+  /// Calls grpc_session::advance(), which resumes the calls and submits their answers, and then flush(). The
+  /// calls advance even while a write is open. Does nothing during the handshake or while lingering.
   void proceed() override;
   /// Closes the connection if the client's first SETTINGS are overdue, if one write has taken
   /// grpc_limits::write_timeout, or if the time for lingering is over. Otherwise checks the deadlines of the
   /// calls.
   void check_deadlines(clock::time_point now) override;
+  /// Calls grpc_session::drain(), and schedules proceed() to send the result. During the handshake or while
+  /// lingering, it closes the connection at once.
   void drain() override;
+  /// Closes the socket at once and destroys the session, which cancels the open calls. Unsent answers are
+  /// lost. Does nothing if already closed.
   void close() override;
 
 private:
+  /// Schedules proceed(), unless the connection is closed.
   void wake() override;
   std::string address() const override { return client_address(); }
   const blob& certified_name() const override { return certified_name_; }
@@ -36,8 +45,8 @@ private:
   void serve(std::string refusal);
   /// Starts a read, unless one is open or the session is backlogged.
   void read();
-  /// Passes on the bytes that have arrived and reads again. Closes the connection after an error, or when the
-  /// client has closed its side.
+  /// Passes on the bytes that have arrived, or discards them while lingering, and reads again. Closes the
+  /// connection after an error, or when the client has closed its side.
   void on_read(error_code ec, std::size_t bytes);
   /// Collects the client's first bytes until they show the protocol. Passes them to the session if they begin
   /// as the HTTP/2 preface does, and otherwise hands the connection over to `http1_`.
@@ -45,7 +54,7 @@ private:
   /// Passes bytes to the session, and schedules proceed() if it then has output or is over.
   void receive(std::string_view bytes);
   /// Starts writing the session's next output, unless a write is open. If there is none, it goes on reading,
-  /// or lingers if the session is over.
+  /// or lingers if the session is over. Precondition: there is a session.
   void flush();
   /// Releases the written bytes and writes the next ones. Closes the connection after an error.
   void on_written(error_code ec);

@@ -76,7 +76,8 @@ struct grpc_context {
   /// Is called when the header fields of a gRPC call are complete, even if the call is then refused. `method`
   /// is as in ended_call.
   std::function<void(std::size_t method)> on_begun = [](std::size_t) {};
-  /// Is called once when a gRPC call is over, after its handler is destroyed. Plain requests are left out.
+  /// Is called once when a gRPC call is over, after its handler is destroyed. Plain requests are left out. A
+  /// call that ends before its header fields are complete may come here without on_begun.
   std::function<void(const ended_call&)> on_ended = [](const ended_call&) {};
   std::size_t calls = 0;            ///< open calls, including plain requests
   std::uint64_t received_bytes = 0; ///< of all messages received so far

@@ -35,9 +35,13 @@ public:
   /// Returns the port that is bound. Any thread may call it after event_loop::serve().
   std::uint16_t port() const { return options_.port; }
 
+  /// Binds the port, or fails as listener::bind() does. start(), drain(), idle() and update_metrics() may be
+  /// called only after it has succeeded.
   result<void> listen() override;
   void start() override { port_->start(); }
   void drain() override { port_->drain(); }
+  /// Returns whether no connection is open. Those that were handed over to the HTTP/1.1 listener do not
+  /// count.
   bool idle() const override { return port_->counters().connections == 0; }
   void close() override;
   void update_metrics() override;

@@ -1,8 +1,8 @@
 #pragma once
 
 // The server's side of one gRPC connection, without the socket: bytes in, bytes out. nghttp2 does the framing
-// of HTTP/2. The session reads no clock: its caller passes the time. Handlers run only within receive(),
-// advance() and check_deadlines().
+// of HTTP/2. The session reads no clock: its caller passes the time. It calls handlers only within receive()
+// and advance(), but write_to() and the destructor may destroy them too.
 
 #include "net/grpc/idle_resets.hpp"
 #include "net/grpc/stream.hpp"
@@ -24,13 +24,15 @@ public:
   ~grpc_session();
 
   /// Processes bytes from the client, which may open calls and run their handlers. After a fatal error,
-  /// further bytes are ignored.
+  /// further bytes are ignored. Check has_output() and over() afterwards: frames such as acknowledgements
+  /// cause no grpc_client::wake().
   void receive(std::string_view bytes, clock::time_point now);
   /// Does what handlers have asked for: resumes their input, submits their answers to nghttp2 and ends
   /// finished calls. Call it after grpc_client::wake(), even if nothing can be written.
   void advance(clock::time_point now);
   /// Appends the bytes to send to `out`, until there are no more or `out` has at least `bytes_max` bytes. The
-  /// last frame may go beyond that size.
+  /// last frame may go beyond that size. It destroys the streams that these frames close, and calls
+  /// grpc_client::wake() for those that are no longer congested.
   void write_to(std::string& out, std::size_t bytes_max);
   /// Ends the calls that are overdue, as grpc_stream::check_deadlines() describes.
   void check_deadlines(clock::time_point now);
@@ -40,6 +42,8 @@ public:
 
   /// Returns whether the client has sent the HTTP/2 preface and its first SETTINGS frame.
   bool greeted() const { return greeted_; }
+  /// Returns whether write_to() may have bytes to send. An answer that still waits for advance() does not
+  /// count.
   bool has_output() const;
   /// Returns whether so many frames wait to be written that nothing should be read meanwhile.
   bool backlogged() const;
@@ -58,7 +62,7 @@ private:
   /// Creates the session of nghttp2 and submits the server's SETTINGS, followed by GOAWAY if there is a
   /// refusal.
   void begin();
-  /// Returns the open stream with this id, or null.
+  /// Returns the open stream with this id, or null. Precondition: begin() has created `frames_`.
   grpc_stream* find(std::int32_t id) const;
   /// Gives the flow-control window that the client has used on the stream back to it, unless the stream is
   /// paused or congested.

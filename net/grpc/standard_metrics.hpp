@@ -14,6 +14,7 @@ namespace troupe::net {
 /// Counts in plain numbers, and makes the series only when they are read. For the thread of the event loop.
 class grpc_standard_metrics {
 public:
+  /// The methods are not copied, and must outlive this object.
   explicit grpc_standard_metrics(std::span<const rpc_method> methods)
       : methods_(methods), counts_(methods.size()) {}
 

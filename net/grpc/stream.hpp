@@ -28,10 +28,13 @@ public:
   grpc_stream(grpc_link& link, std::int32_t id);
   grpc_stream(const grpc_stream&) = delete;
   grpc_stream& operator=(const grpc_stream&) = delete;
+  /// Calls end_call(), so a call that is not finished counts as cancelled.
   ~grpc_stream() override;
 
   const rpc_metadata& metadata() const override { return head_.metadata; }
   std::string client_address() const override { return link_.client.address(); }
+  /// Queues a message, which may make the stream congested. One of 2 GiB or more is dropped, and finishes the
+  /// call with RESOURCE_EXHAUSTED. The same holds for send_pieces().
   void send(std::string&& start, shared_bytes rest) override;
   void send_pieces(std::vector<message_piece>&& pieces) override;
   void finish(rpc_status status) override;
@@ -45,22 +48,25 @@ public:
   /// counted.
   void on_header(std::string_view name, std::string_view value);
   /// Refuses the call, serves a plain request, or creates the handler of a client stream. Other methods get
-  /// their handler only when the request is complete.
+  /// their handler only when the request is complete. Reports a gRPC call to grpc_context::on_begun, even if
+  /// it is refused. Does none of this if the call is already finished.
   void on_headers_end();
   /// Buffers bytes of the request, and delivers the messages of a client stream that are complete. Ends the
   /// call if the memory budget has no room, but always accepts up to 1 KiB, so that leases can be renewed.
   /// The bytes of a finished call or a plain request are discarded.
   void on_data(std::string_view bytes);
   /// Notes that the client sends no more. Delivers the one message of the request, or tells the handler of a
-  /// client stream once that has taken all messages.
+  /// client stream once that has taken all messages. A request that is cut off finishes the call with an
+  /// error instead. Nothing is delivered for a finished call or a plain request.
   void on_request_end();
 
   /// Does what the functions of rpc_call have put off, because they must not call or destroy the handler:
   /// delivers waiting messages, calls on_writable(), and ends a finished call.
   void advance();
-  /// Ends the call if, at grpc_link::now, its grpc-timeout has passed, a part of its request is overdue
-  /// (grpc_limits::message_timeout), or the client has stopped reading (grpc_limits::write_timeout). The
-  /// stream is abandoned if an answer is left unsent for that, or if the header fields are incomplete.
+  /// Ends the call if, at grpc_link::now, its grpc-timeout has passed or a part of its request is overdue
+  /// (grpc_limits::message_timeout); neither applies to a request for a page. Also ends it if the client has
+  /// not read for grpc_limits::write_timeout, but only if the call is finished or the memory budget is full.
+  /// The stream is abandoned if an answer is left unsent for that, or if the header fields are overdue.
   void check_deadlines();
   /// Ends the call with UNAVAILABLE if it may go on without a bound. Called when the node stops.
   void drain();
@@ -93,6 +99,7 @@ public:
   std::size_t place = 0;        ///< the index in the session's table of streams
 
 private:
+  /// Returns the method of the call. Precondition: the path names one.
   const rpc_method& method() const { return link_.context.methods[head_.method]; }
   std::string_view unread() const { return std::string_view{input_}.substr(read_); }
   /// Returns whether the messages of an unfinished call are held back, because it is paused or congested.
@@ -118,7 +125,8 @@ private:
   /// message has added to `charge_`.
   std::size_t deliver(std::string_view message, bool compressed);
   /// Creates the handler and gives it the one message of the request, once the request has ended. Finishes
-  /// the call if the request has less or more than one message.
+  /// the call instead if the request has less or more than one message, or next_message() refuses it. The
+  /// request counts in the memory budget until end_call().
   void deliver_single();
   /// Gives the handler of a client stream the complete messages, until the call is paused, congested or
   /// finished. After the last one it calls on_half_close(), or finishes the call if that message is cut off.

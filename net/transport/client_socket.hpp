@@ -71,18 +71,19 @@ public:
 
   /// Reads with at most one system call, without waiting, and returns the number of bytes. Sets `ec` to
   /// asio::error::would_block if nothing is there, to eof at the end of the input, or to the system's error.
-  /// Leaves `ec` unchanged on success.
+  /// Leaves `ec` unchanged on success. Precondition: `into` is not empty.
   std::size_t receive(boost::asio::mutable_buffer into, error_code& ec, bool peek = false);
   /// Writes with one system call, without waiting, and returns the number of bytes written. Sets `ec` to
-  /// asio::error::would_block if the socket takes none, or to the system's error.
+  /// asio::error::would_block if the socket takes none, or to the system's error. Leaves `ec` unchanged on
+  /// success.
   std::size_t send(boost::asio::const_buffer bytes, error_code& ec);
-  /// Calls then(error_code) as soon as another receive() may succeed, or with operation_aborted after
-  /// cancel().
+  /// Calls then(error_code) once, never before it returns: as soon as another receive() may succeed, or with
+  /// operation_aborted if cancel() or close() comes first. `then` has to keep the socket alive.
   template <class Then>
   void when_readable(Then then) {
     when(input_, std::move(then));
   }
-  /// Does the same as when_readable(), for send().
+  /// Does the same as when_readable(), for send(). Here too, `then` has to keep the socket alive.
   template <class Then>
   void when_writable(Then then) {
     when(output_, std::move(then));
@@ -106,7 +107,7 @@ private:
   };
 
   /// Calls `then` once `way` is ready; if it already is, through later(). Passes operation_aborted if
-  /// cancel() was called in between.
+  /// cancel() was called in between. The socket must still exist when `then` is due.
   template <class Then>
   void when(direction& way, Then then) {
     auto waiter = [this, cancels = cancels_, then = std::move(then)]() mutable {

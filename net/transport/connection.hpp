@@ -56,7 +56,8 @@ public:
 
   connection_id id() const { return id_; }
   bool closed() const { return closed_; }
-  /// Returns whether the client has closed the connection, or its sending side. Costs one system call.
+  /// Returns whether the client has closed the connection, or its sending side. Returns false once this
+  /// connection is closed(). Costs one system call.
   bool client_has_closed();
   /// Returns whether the client has closed because it no longer waits for an answer: it closed at least 100
   /// ms after its last bytes, or it has closed and those came at least `patience` ago. Closing alone does not
@@ -82,7 +83,7 @@ protected:
   void handshake(std::function<void(error_code)> done);
 
   /// Waits for input and reads at least one byte, decrypted if the connection has TLS. After finish_sending()
-  /// the bytes are not decrypted, and only good for dropping.
+  /// the bytes are not decrypted, and only good for dropping. Precondition: `into` is not empty.
   template <class Handler>
   void read_some(boost::asio::mutable_buffer into, Handler&& done) {
     // What arrives after finish_sending() is dropped, so it need not be decrypted.
@@ -121,7 +122,8 @@ protected:
 
   /// Passes the socket, its TLS session and the bytes that were read to another listener, whose protocol the
   /// client speaks. If that one no longer accepts, the socket is closed. This connection is closed()
-  /// afterwards. No operation may be open.
+  /// afterwards, and has left its listener's table, which may have been its last owner. No operation may be
+  /// open.
   void hand_over(listener& to, std::string received);
   /// Returns the bytes that were read before hand_over() led to this connection, at most 64 KiB. They precede
   /// those in the socket. Empty on a second call, and for a connection that was accepted directly.

@@ -82,10 +82,12 @@ public:
 
   /// Returns the bound port: the one that the system chose, if the options had 0.
   std::uint16_t port() const { return options_.port; }
+  /// Begins to accept connections and to pass on the events of their sockets. Call it once, also on a
+  /// listener without an address.
   void start();
-  /// Stops accepting, and calls connection::drain() of each open connection.
+  /// Stops accepting for good, and calls connection::drain() of each open connection.
   void drain();
-  /// Stops accepting, and closes every connection.
+  /// Stops accepting for good, and closes every connection.
   void close();
 
   /// Returns the connection, or null if it has ended. Precondition: the id comes from this listener.
@@ -115,6 +117,7 @@ private:
   /// Resumes accept() 100 ms after a failure. Without free descriptors, an immediate retry would only keep
   /// the CPU busy.
   void accept_later(entrance& at);
+  /// Closes the listening sockets. From then on, sockets that other listeners hand over are closed too.
   void stop_accepting();
   /// Makes the protocol's connection for the socket, enters it in the table and starts it. Closes the socket
   /// instead if the limit is exceeded by surplus_max, or epoll cannot register it.

@@ -45,6 +45,8 @@ inline std::string end_of_range(const std::string& key, const std::string& range
   return std::max(key, range_end);
 }
 
+/// Copies a key with its metadata into `to`, with the revisions in etcd's numbering. If the value is empty or
+/// `with_value` is false, a value that `to` already has is not cleared.
 inline void fill(pb::KeyValue& to, const key_value& from, bool with_value = true) {
   to.set_key(from.key);
   to.set_create_revision(to_etcd(from.create_revision));

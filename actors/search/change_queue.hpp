@@ -54,12 +54,12 @@ public:
   void remove_if(const std::function<bool(const storage::key_change&, const earlier_progress&)>& use);
   /// Divides the keys of each group into consecutive runs, and calls use(first, last, before) with the first
   /// and last key of each run. The run that begins with a key has the keys before end_of(key), or all
-  /// remaining ones if that is empty.
+  /// remaining ones if that is empty. Precondition: end_of(key) is empty or greater than the key.
   void each_run(
       const std::function<std::string(std::string_view)>& end_of,
       const std::function<void(const std::string&, const std::string&, const earlier_progress&)>& use) const;
   /// Empties the queue without freeing its changes. Returns one owner for the changes of each group, so that
-  /// the caller can free them a group at a time.
+  /// the caller can free them a group at a time. The tickets are dropped at once, and begun() stays.
   std::vector<std::shared_ptr<const void>> release();
 
 private:

@@ -39,7 +39,7 @@ struct embedder_options {
   /// Returns the node's steady clock in milliseconds. If it is null, the time is that of the last tick.
   std::function<std::int64_t()> now_ms = {};
   /// While values wait, the embedder sends itself ticks with at least this interval, so that one tick a
-  /// second from outside is enough. 0: it sends none.
+  /// second from outside is enough. 0: it sends none. Any other value needs `now_ms`.
   std::int64_t own_tick_ms = 0;
   /// Is called after each batch with the numbers of values that were embedded and that were marked as failed,
   /// and with its duration. Must not block.

@@ -23,6 +23,7 @@ public:
   virtual void propose(request write) = 0;
   /// Sends the write of a client to the Raft actor, which answers `caller`.
   virtual void propose(request write, const answer_sink_actor& caller) = 0;
+  /// Sends an answer to a client's write, without the Raft actor.
   virtual void send(const answer_sink_actor& caller, answer one) = 0;
   /// Sends the embedder a tick after `delay_ms`.
   virtual void send_later(std::int64_t delay_ms, tick due) = 0;
@@ -30,6 +31,7 @@ public:
   /// Asks the storage actor.
   virtual void ask(pending_request asked, caf::duration timeout,
                    std::function<void(pending_values&)> answered, failure_handler failed) = 0;
+  /// Asks a worker to embed texts.
   virtual void ask(const embed_worker_actor& worker, embed_texts asked, caf::duration timeout,
                    std::function<void(embedded_texts&)> answered, failure_handler failed) = 0;
   /// Returns the text of an error that a failure_handler has got.

@@ -17,10 +17,11 @@ put_embedding_operation embedding_of(std::string key, revision_t mod_revision, m
 /// The results for the values of some puts, by the address of each put within its transaction.
 using put_attempts = std::map<const put_operation*, embedding_attempt>;
 
-/// Adds to each branch a stored embedding for each key that it puts, for its last put only, which is the
-/// value that stays. Keys for which the client itself stores an embedding are left out. All come at the end
-/// of a branch, so that the results of the client's operations keep their places. The puts may move, so
-/// `made` is of no use afterwards.
+/// Adds to each branch, nested ones included, a stored embedding for each key that it puts, for its last put
+/// only, which is the value that stays. Puts that `made` lacks get none. Nor do keys for which the client
+/// then stores an embedding itself, or whose value a later operation computes. All come at the end of a
+/// branch, so that the results of the client's operations keep their places. The puts may move, so `made` is
+/// of no use afterwards.
 void add_embeddings(transaction& t, const put_attempts& made, model_id model);
 
 } // namespace troupe

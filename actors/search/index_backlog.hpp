@@ -56,7 +56,8 @@ public:
   void add_compared(const key_ranges::range& keys, std::vector<storage::key_change> states,
                     const change_queue::ticket& of);
   /// Lowers the vector revisions of fetched() to at most these, because later values may wait for their
-  /// vectors again, as after a change of the model. Never raises one.
+  /// vectors again, as after a change of the model. Never raises one. A model that `by_model` does not name
+  /// keeps its entry in index_progress::by_model.
   void limit_vectors(revision_t of_all, const storage::vector_revisions& by_model);
   /// Closes the open groups, so that take() can return their changes, and sets fetched() to `reached`. Call
   /// it when all changes up to there have been added.
@@ -108,8 +109,8 @@ public:
   std::size_t unindexed_bytes() const { return bytes_ + lost_bytes_; }
   /// Returns whether the index has these keys as they were at one moment, and so has no half of a
   /// transaction. If not, further indexing makes it so, if necessary by a meeting that this stores in `kept`.
-  /// The caller passes the same `kept`, null at first, to each call for a search, and resets it when the
-  /// search begins.
+  /// The caller passes the same `kept`, null at first, to each call for a search, and sets it to null when
+  /// the gate lets the search run, which ends the meeting.
   bool is_whole(const key_ranges& keys, meeting& kept);
   /// Returns the queues whose writers have to slow down, ascending: those that have reached
   /// backlog_limits::congested_bytes, and those in which a lost range begins.

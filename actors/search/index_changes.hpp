@@ -16,8 +16,9 @@ struct index_changes {
   search::catalog_loader* loader = nullptr;
 
   /// Applies the changes to the index, and moves their values out of them. Without a loader, a value that is
-  /// indexed at the same mod revision is not indexed again. Vectors that cannot be added are logged and left
-  /// out. Returns false if the memory has run out; only some of the changes are applied then.
+  /// indexed at the same mod revision is not indexed again, but goes through catalog::drop_client_vectors()
+  /// if the change has no embedding. Vectors that cannot be added are logged and left out. Returns false if
+  /// the memory has run out; only some of the changes are applied then.
   bool put_all(std::span<storage::key_change> changes) const;
 };
 

@@ -19,10 +19,13 @@
 namespace troupe {
 
 /// Belongs to the indexer. "Follower" refers to the key space, and not to the role in Raft. A pull is one
-/// request to the storage actor for changes.
+/// request to the storage actor for changes. The initial scan reads all values of a read view, once after
+/// each start(). A range scan (planned_scan) comes later, a portion with each pull, for the rebuild of a
+/// collection or for lost keys.
 class index_follower {
 public:
-  /// advanced() is called when the index may have become fresh enough for a search.
+  /// advanced() is called when the index may have become fresh enough for a search. Sets
+  /// indexer_context::on_settled. The references must outlive this object.
   index_follower(indexer_context& context, saved_indexes& saved, storage_actor storage,
                  std::function<void()> advanced);
 
@@ -72,7 +75,7 @@ private:
   };
   /// The saver reads the text index.
   struct loading {};
-  /// The follower puts the values of a read view into the index.
+  /// The initial scan runs: the follower puts the values of a read view into the index.
   struct scanning {
     std::shared_ptr<search::catalog_loader> loader; ///< null: the index is built from nothing
   };
@@ -99,40 +102,48 @@ private:
   void ask(Request request, caf::duration timeout, Then then);
 
   /// Sends `next`, and asks again until the log is applied as far as indexer_options::log_replayed and
-  /// `saved`, the log index of the saved text index (none: there is no file). Removes a file that is ahead of
-  /// the log.
+  /// `saved`, the log index of the saved text index (none: there is no file). Then calls end_wait_for_log().
+  /// Removes a file that is ahead of the log.
   void await_log(std::optional<index_t> saved, changes_request next);
   /// Ignores any open request for the log, and goes on to load the saved text index or, without a file, to
-  /// scan.
+  /// the initial scan.
   void end_wait_for_log(bool has_file, const storage::change_batch& position);
-  /// Has the saver load the text index with the collections of `position`, and then scans. Scans without the
-  /// file if that is too large or cannot be read. Gives up the indexes if the memory runs out meanwhile.
+  /// Has the saver load the text index with the collections of `position`, and then begins the initial scan.
+  /// That goes without the file if that is too large or cannot be read. Gives up the indexes if the memory
+  /// runs out meanwhile.
   void load_text(const storage::change_batch& position);
   /// Logs `why`, removes the saved text index, and builds the index from nothing.
   void scan_without_file(const std::string& why);
-  /// Begins the scan: opens a read view, takes over its model and collections, and loads the saved vector
-  /// graph. `from_file` has the loaded text index, or is null. No values are read if the index keeps no
-  /// documents.
+  /// Begins the initial scan: opens a read view, takes over its model and collections, and loads the saved
+  /// vector graph. `from_file` has the loaded text index, or is null. No values are read if the index keeps
+  /// no documents. Calls fail() if too many read views are open.
   void open_view(std::shared_ptr<search::catalog_loader> from_file);
-  /// Indexes the remaining values of the read view, a batch at a time, then closes it and ends the scan.
+  /// Indexes the remaining values of the read view, a batch at a time, then closes it and calls end_scan().
   /// Gives up the indexes if the memory runs out, and fails if the view has expired.
   void pull_items(std::uint64_t view);
   /// Abandons the current phase, so that the next tick starts over.
   void fail();
-  /// Finishes a loaded text index, in steps, and makes it the index. Then begins to pull changes.
+  /// Ends the initial scan. A loaded text index is first finished, in steps, and becomes the index. Then
+  /// empties the backlog and begins to pull changes.
   void end_scan();
-  /// Returns the loader of the saved text index during a scan that has one, and otherwise null.
+  /// Returns the loader of the saved text index during an initial scan that has one, and otherwise null.
   search::catalog_loader* loader() const;
-  /// Asks storage for the next changes, and for the next portion of a scan if one is due. The answer to any
-  /// earlier pull is ignored. `refreshes`: a search has ended a rest, so storage must answer at once.
+  /// Asks storage for the next changes, and for the portion of a range scan if index_updates::next_scan() has
+  /// one. The answer goes to receive(), and that to any earlier pull is ignored. There is no timeout; an
+  /// error leads to fail(). Storage holds the request until something changes, except before the first
+  /// complete batch, with a range scan, if the index keeps no documents, or if a search has ended a rest
+  /// (`refreshes`).
   void pull_changes(bool refreshes);
-  /// Handles the answer to a pull, and passes it to follow(). If it changes the model or the collections, or
-  /// drops vectors, that is first applied at the gate. `keeps` is keeps_documents() at the time of the
-  /// request, and `scan` what that asked for. Starts over if the batch changes keeps_documents().
+  /// Handles the answer to a pull: takes over its permissions, and passes it to follow(). That waits for the
+  /// index worker if index_updates::must_wait(). If the batch changes the model or the collections, or drops
+  /// vectors, that is first applied at the gate. `keeps` is keeps_documents() at the time of the request, and
+  /// `scan` the range scan that was planned then. If the batch changes keeps_documents(), it only starts
+  /// over.
   void receive(storage::change_batch& batch, bool keeps, const std::optional<planned_scan>& scan);
   /// Applies the model, the collections and the dropped vectors of a batch to the index and the backlog.
   void use_settings(search::catalog& index, const storage::change_batch& batch);
-  /// Adds a batch to the backlog, and then pulls again, rests or becomes idle. `keeps` and `scan` are as in
+  /// Moves the changes of a batch into the backlog, and then pulls again, rests or becomes idle. Their
+  /// indexing begins with the next complete batch, which may be this one. `keeps` and `scan` are as in
   /// receive().
   void follow(storage::change_batch& batch, bool keeps, const std::optional<planned_scan>& scan);
   /// Takes over the embedding counters of a batch, and its vector revisions: lower ones always, higher ones
@@ -142,8 +153,8 @@ private:
   /// Publishes the progress and calls advanced(). Also drops the vectors of the loaded graph that no change
   /// can adopt any more. Call it when changes have been fetched or indexed.
   void progress_changed();
-  /// Calls progress_changed(). Also asks for the next portion of a scan, if one is due and the follower only
-  /// waits for changes, rests or is idle.
+  /// Calls progress_changed(). Also asks for the next portion of a range scan, if one is due and the follower
+  /// only waits for changes, rests or is idle.
   void after_indexing();
   /// Switches the index to this model, and resets the vector revision of the backlog. If the index cannot
   /// keep vectors of the model, that is only logged.

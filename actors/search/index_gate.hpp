@@ -35,8 +35,9 @@ public:
     /// Returns whether the result is still needed. Is asked before each further turn, and by
     /// index_gate::expire(). Must not call the gate.
     std::function<bool()> is_wanted;
-    /// Is called in place of begin() if the search is no longer wanted while it waits. Must not call the
-    /// gate.
+    /// Is called when index_gate::expire() removes the waiting search because it is no longer wanted. It may
+    /// be null only if that never happens. Until then, begin() may be called for an unwanted search too. Must
+    /// not call the gate.
     std::function<void()> expire = {};
     /// Returns the parts that it would read if it began now. Returns nothing if further changes have to come
     /// first, because the index has half of a transaction. Must not call the gate.
@@ -79,11 +80,15 @@ public:
   /// Pauses a reader that has used up its turn, and calls answer(true) when it may go on. answer(false) means
   /// that it has to give up: it is no longer wanted, too many searches are slow, it may not pass a change any
   /// longer, or it is a search and the gate is closed. The saver may name other parts for its next turns.
+  /// After false the reader is still open, until end() or repeat(). Precondition: `who` is an open search or
+  /// saver, and is not paused.
   void next_turn(reader who, std::function<void(bool)> answer, std::optional<part_set> parts = {});
-  /// Removes a reader that has finished or given up, and lets in what has waited for it.
+  /// Removes a reader that has finished or given up, and lets in what has waited for it. Precondition: it is
+  /// open, and does not wait for the answer of next_turn().
   void end(reader who);
   /// Removes a search that has given up, and queues it to begin again as a slow one, when there is room for
-  /// that and no change of its parts waits. After close() it is only removed.
+  /// that and no change of its parts waits. After close() it is only removed. The precondition is that of
+  /// end().
   void repeat(reader who);
   /// Removes the waiting searches that are no longer wanted, and calls their search::expire.
   void expire();
@@ -127,8 +132,10 @@ private:
 
   /// Makes the first waiting change that may_change(). Returns false if there is none.
   bool make_a_change();
-  /// Returns whether the change can be made now. It waits for the open readers of its parts, for earlier
-  /// changes of them that are not held, and for earlier searches that could begin.
+  /// Returns whether the change can be made now. It waits for the open readers of its parts, except paused
+  /// ones that may_pause_for() it, and for earlier changes of them that are not held. It also waits for the
+  /// earlier searches that read its parts or could begin, unless those wait for a writer or for further
+  /// changes.
   bool may_change(const waiting_change& one) const;
   /// Returns whether the reader may stay open during the change, if it is between two turns. That is so for
   /// the saver, and for a slow search that a rearrangement spares and that passes no change.

@@ -37,7 +37,7 @@ public:
   /// are on their way are dropped.
   void reset(index_progress reached);
   /// Adapts the backlog to the collections and the model that the index has just got; see
-  /// index_backlog::use(). Call it from a change of the whole index.
+  /// index_backlog::use(). Also does what rebuild_changed() does. Call it from a change of the whole index.
   void settings_changed(const std::function<bool(std::string_view)>& has_outdated_vectors);
   /// Keeps the waiting portion from counting as progress of a rebuild. Call it when a rebuild may have begun
   /// again, with an engine that lacks the first values of that portion.
@@ -49,11 +49,13 @@ public:
   /// index worker is changing.
   bool must_wait(const std::optional<planned_scan>& scan) const;
   /// Moves the changes of a batch into the backlog, and also the values that `scan` has asked for. If the
-  /// batch is `behind`, all keys are lost.
+  /// batch is `behind`, all keys are lost. They are not indexed before close(). Precondition: must_wait(scan)
+  /// is false.
   void add(storage::change_batch& batch, const std::optional<planned_scan>& scan);
   /// Declares that the batches so far have all changes up to `reached`, and begins to index the queues that
   /// are ready. Queues of up to indexer_options::step_bytes in total go to the gate at once, the others
-  /// later.
+  /// later. Also ends the portion of a scan that has no values in the backlog, and then calls
+  /// handlers::indexed.
   void close(index_progress reached);
   /// Schedules a step for each queue that is ready and has none, such as one that was held back for a search.
   void resume();

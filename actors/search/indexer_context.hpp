@@ -16,6 +16,8 @@ class indexer_context {
 public:
   using change_action = std::function<void(search::catalog&)>;
 
+  /// Makes a context without an index: replace_index() has to come before any use of that. Without
+  /// indexer_options::own_threads, turns are unlimited.
   indexer_context(indexer_pointer self, indexer_options options);
 
   indexer_pointer self() const { return self_; }

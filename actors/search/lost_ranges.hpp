@@ -26,7 +26,8 @@ class lost_ranges {
 public:
   bool empty() const { return by_start_.empty(); }
   /// Marks a range as lost, for which the index has the progress `before`. Merges it with the ranges that it
-  /// overlaps; the result has the oldest progress of them.
+  /// overlaps; the result has the oldest progress of them. Precondition: the range is not empty, and `before`
+  /// is not null.
   void add(key_ranges::range keys, earlier_progress before);
   /// Removes these keys, and keeps the rest of the ranges that they cut. Returns progress_of(keys) as it was
   /// before.

@@ -44,8 +44,9 @@ public:
       : options_(std::move(options)), stopping_(std::move(stopping)) {}
 
   /// Embeds the texts, and returns one attempt for each, in order. Makes the model if there is none; if that
-  /// fails, all texts are unavailable. First corrects, in `asked`, those mistyped words that are mistakes to
-  /// the model too. The answer asks for a rest if the thread had to wait for the processor.
+  /// fails, all texts are unavailable. First corrects, in the first text of `asked`, those mistyped words
+  /// that are mistakes to the model too, and lists them in the answer. The answer asks for a rest if the
+  /// thread had to wait for the processor.
   embedded_texts embed(embed_texts& asked);
   /// Frees the model. The next embed() makes it again.
   void free_model() { model_.reset(); }

@@ -25,13 +25,15 @@ public:
 
   /// Chooses the models of the request and has its queries embedded. In the end, which may be later, the
   /// request is either queued or answered with a failure. Reads the engines of the search, so the index
-  /// worker must not have them.
+  /// worker must not have them. Precondition: search::changes_model_for() is false for each of its searches.
   void begin(const search_ptr& s);
   /// Sends one query and its mistyped words to the model's worker, and goes on with the next query after the
   /// answer. The model gets the time until the deadline of the search, or half of it if the search may fall
-  /// back to words. If too many queries wait for that worker, the model counts as unavailable.
+  /// back to words. If too many queries wait for that worker, the model counts as unavailable. Precondition:
+  /// begin() has chosen a model for this query, and has_model() is true for it.
   void embed(const search_ptr& s, std::size_t number, std::vector<search::mistyped_word> mistyped);
-  /// Returns true, after refusing the search, if its queries were embedded for models that no longer apply.
+  /// Returns true, after refusing the request as overloaded, if its queries were embedded for models that no
+  /// longer apply, or if a placeholder vector could now meet other vectors.
   bool refuse_if_model_changed(const running_search& s) const;
   /// Returns whether this node has a worker that embeds with the model.
   bool has_model(const embedding_model& model) const { return bool{worker_for(embedders_, model)}; }
@@ -39,10 +41,13 @@ public:
 private:
   /// Records in `s` the model that has to embed one query, if any, and resolves `min_similarity=auto`.
   /// Switches the search to words if it browses or has waited for vectors in vain. Gives it a placeholder
-  /// vector if it meets no other. Returns a failure if this node cannot answer it, and otherwise nothing.
+  /// vector if it meets no other. Returns a failure if an index that it needs is disabled, or if its query
+  /// needs a vector and there is no single model that can make one. Otherwise returns nothing.
   std::optional<search_result> choose_model(running_search& s, std::size_t number) const;
-  /// Returns the model of the keys that the search reads with the caller's present permissions. An unknown
-  /// caller may read no keys, and gets no placeholder vector.
+  /// Returns search::model_for() of one search, with the caller's present permissions. Its `model` is never
+  /// null, even beside a `refusal`, so that has to be checked before a query is embedded. It may also have a
+  /// `warning`, and `meets_no_vector` allows a placeholder vector. An unknown caller may read no keys, and
+  /// never gets that flag. The result is valid until the index changes.
   search::model_choice model_for(const routed_search& s, std::size_t number) const;
   /// Embeds the queries that have no vector, one after the other, and then queues the search. A query for a
   /// built-in model first goes to a search worker, which finds its mistyped words. Before any other model

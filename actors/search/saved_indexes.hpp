@@ -21,18 +21,20 @@ public:
   std::optional<index_t> find_text();
   /// Has the saver load the text index into a new catalog with these collections, and calls `then` with the
   /// outcome. Asks is_wanted() between turns; if that returns false, the job ends with `gave_up`.
+  /// Precondition: find_text() has found a file.
   void load_text(collection_table collections, std::function<bool()> is_wanted,
                  std::function<void(saver_job_end&)> then);
-  /// Logs why the text index is built again, and removes its file.
+  /// Logs why the text index is built again, and removes its file. The precondition is that of remove().
   void refuse_text(const std::string& why);
-  /// Removes the files of this index. A missing file is fine, and other errors are only logged.
+  /// Removes the files of this index. A missing file is fine, and other errors are only logged. Precondition:
+  /// the options have a file system.
   void remove(search::index_kind of);
   /// Loads the saved vector graphs on the calling thread, and returns the newest mod revision in them.
   /// Returns nothing if there is no file or it does not fit into the memory. Other errors are logged, and the
   /// result is then the revision of what was loaded in spite of them, which may be 0.
   std::optional<revision_t> load_vectors(search::catalog& into);
   /// Returns whether as many bytes as the files of this index have fit into the memory. A file that is
-  /// missing or cannot be opened counts as empty.
+  /// missing or cannot be opened counts as empty. Precondition: the options have a file system.
   bool fits_into_memory(search::index_kind of) const;
 
   /// Removes the files if the disk is nearly full, and begins a save if one is due and none runs. The text
@@ -40,7 +42,7 @@ public:
   /// it. Call it about once a second while the index is complete and the index worker is idle.
   void tend(bool searches_wait);
   /// Waits for the running save, saves the indexes for which that is worth the time, and calls `then`. If the
-  /// index is not complete, calls `then` at once.
+  /// index is not complete, calls `then` at once. Precondition: the index worker is idle.
   void stop(std::function<void()> then) { stop(std::move(then), context_.time()); }
 
 private:
@@ -65,15 +67,16 @@ private:
   /// the file may have words of a collection that is now kept out of the indexes.
   std::uint64_t unsaved_text_bytes() const;
   /// Removes the saved indexes, the graph first, and cancels their save, as long as less than
-  /// indexer_options::log_room_bytes is free. A full disk makes the log release its reserve, which is not for
-  /// derived data.
+  /// indexer_options::log_room_bytes is free. The next periodic save of a removed index waits as after a
+  /// failure. A full disk makes the log release its reserve, which is not for derived data.
   void yield_disk_space();
   /// Asks the gate for a change that begins the save, unless it is cancelled or impossible by then. `bytes`
-  /// is about the size of the file.
+  /// is about the size of the file. Precondition: no save is running.
   void save(search::index_kind of, std::uint64_t bytes);
-  /// Hands the index to the saver, and records the outcome when that answers. The job gives up if it is
-  /// cancelled, or if the index, its collections or its model are replaced. A failure is only logged. Call it
-  /// from a change of the whole index.
+  /// Hands the index to the saver, and records the outcome when that answers. Before a save of the graph,
+  /// drops the loaded vectors that no value has adopted. The job gives up if it is cancelled, or if the
+  /// index, its collections or its model are replaced. A failure is only logged. Call it from a change of the
+  /// whole index.
   void begin_save(search::catalog& index, std::uint64_t bytes);
   /// Notes that no save is running, resumes the background work of the index, and continues a stop().
   void end_save();

@@ -16,7 +16,8 @@ public:
 
   /// Takes new searches, and lets them wait until the index has reached the log index of the batch. A search
   /// with a cursor skips that wait. Invalid searches are answered at once, and others are refused as
-  /// overloaded if too many wait.
+  /// overloaded if too many wait. Also passes the permissions of the batch to the follower, calls its
+  /// note_search(), and gives each search without `now_ms` the present time.
   void accept(search_batch& batch);
   /// Lets the searches go on for which the index is fresh enough now. Does nothing while the index is being
   /// built, or while index_follower::is_refreshing().
@@ -42,11 +43,12 @@ private:
   void want_tick();
 
   /// Goes on with a request for which the index is fresh enough: queues a listing, answers a probe, or has
-  /// the models of a search chosen. Fails the request if its deadline has passed.
+  /// the models of a search chosen. Fails the request if its deadline has passed. Unless it is a listing,
+  /// refuses it if memory is lacking.
   void run(routed_search s);
   /// Hands the search to query_embedding. That reads its engines, so this waits while the index worker has
   /// one of them. Puts the search back among the pending ones if the index is not ready or
-  /// waits_for_rebuild().
+  /// waits_for_rebuild(); it fails instead if too many are pending.
   void choose_models(const search_ptr& running);
   /// Answers a readiness probe with the progress of fetching. A probe reads no part, so that it neither waits
   /// for a collection nor holds one up.
@@ -77,12 +79,13 @@ private:
   bool may_search(running_search& s);
   /// Returns the kept results for the request's cursor, with only the hits of the next page. Returns null if
   /// the cursor is unknown or expired, if it was made for another user or other readable keys, or if the
-  /// passages of a hit refer to embedded fields that have changed since.
+  /// passages of a hit refer to embedded fields that have changed since. Any use of a known cursor restarts
+  /// the time for which its results are kept.
   std::shared_ptr<const kept_results::entry> page_of(const search_request& request,
                                                      const storage::access_rights& rights);
   /// Sends a page, with a cursor if more hits follow. After a first page, keeps all hits for this user and
   /// these readable keys. If the hits were evicted meanwhile, the page still gets a cursor, whose use then
-  /// fails.
+  /// fails. Precondition: `end` has a page.
   void send_page(const routed_search& s, user_id user, key_ranges readable, search_job_end& end);
 
   indexer_context& context_;

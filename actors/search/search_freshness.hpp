@@ -24,8 +24,8 @@ public:
   std::optional<search::part_set> parts_if_whole(const routed_search& s, index_backlog::meeting& kept) const;
 
 private:
-  /// Returns the keys that the searches of the request read, within the caller's permissions. For a listing
-  /// these are the keys of the collections that it shows, since it counts their values. Returns no keys for a
+  /// Returns the keys that the searches of the request read, within the caller's permissions. A listing
+  /// counts values, so it reads the keys of the collection that it names, or else all. Returns no keys for a
   /// probe or an unknown caller.
   key_ranges keys_of(const routed_search& s) const;
 

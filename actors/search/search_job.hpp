@@ -59,7 +59,9 @@ struct search_job_end {
 
 /// Runs the searches of a job, and returns the result of the first with the others in `further`. If one
 /// fails, or the results together are too large, returns only that failure. For a first page, `all_hits` gets
-/// the hits of all pages. `now` is the clock for search_result::took_us.
+/// the hits of all pages. `now` is the clock for search_result::took_us. A result has fewer hits than were
+/// asked for if they exceed limits::search_answer_bytes_max. Throws unreadable_value if a value cannot be
+/// read.
 search_result run_searches(const search_job& job, search::workspace& space,
                            const std::function<std::chrono::steady_clock::time_point()>& now,
                            std::vector<search_hit>& all_hits);

@@ -18,6 +18,7 @@ public:
     bytes_ += bytes;
     return ++writes_ <= options_.sync_writes_max && bytes_ <= options_.sync_bytes_max;
   }
+  /// Undoes an add() of these bytes.
   void remove(std::size_t bytes) {
     bytes_ -= bytes;
     --writes_;
@@ -25,8 +26,8 @@ public:
 
   /// Counts a write against the share of one model, named by the actor id of its worker. Returns false,
   /// without counting it, if it does not fit. Each model has an equal share of both limits, so that one that
-  /// hangs leaves room for the others. A write always fits if there is only one model, or if its model has no
-  /// other.
+  /// hangs leaves room for the others. A write always fits if there is only one model, or if no other write
+  /// is counted for its model.
   bool add_to_model(std::uint64_t worker, std::size_t bytes) {
     const auto models = options_.write_workers.size();
     auto& load = by_model_[worker];

@@ -31,7 +31,8 @@ public:
       return false;
     }
   }
-  /// Ends the turn, and waits for one in which only these parts are read. Call it within work().
+  /// Ends the turn, and waits for one in which only these parts are read. Call it within work(). If the turn
+  /// is refused, it throws as wait_for_turn() does, and run() returns false.
   void go_on_with(const search::part_set& parts) { wait_for_turn(parts); }
   /// Returns the time of a clock that stands still while the reader waits for a turn.
   clock::time_point now() const { return clock::now() - paused_; }

@@ -20,7 +20,9 @@ public:
   write_embedding(const embedder_options& options, embedder_outbox& out) : options_(options), out_(out) {}
 
   /// Embeds the values of the writes, adds the stored embeddings to the commands and sends them to the Raft
-  /// actor, which answers the sink. A write that cannot be embedded is refused, and not applied.
+  /// actor, which answers the sink. A write that cannot be embedded is refused, and not applied. So is one
+  /// that is no transaction, has a patch, or exceeds the limits of the options. Moves the requests out of the
+  /// batch. Precondition: each is a write_request.
   void embed_and_write(embed_writes& batch, const answer_sink_actor& sink);
   /// Advances the steady time, which counts if the options have no clock. An earlier time is ignored.
   void time_passed(std::int64_t now_ms) { tick_ms_ = std::max(tick_ms_, now_ms); }
@@ -33,13 +35,20 @@ private:
 
   // The steps of a write, in their order. It ends with either propose() or refuse().
 
-  /// Asks the storage actor for the models in force, and for the values that the write replaces.
+  /// Asks the storage actor for the models in force, and for the values that the write replaces. Refuses the
+  /// write as overloaded if there is no answer in ten seconds.
   void begin(const shared_write& w);
-  /// Chooses the model of each put, and reuses the vectors of texts that stay the same.
+  /// Chooses the model of each put, and reuses the vectors of texts that stay the same. Then calls embed().
+  /// Refuses the write if no put has a model that the nodes run, if this node lacks one of the models, or if
+  /// there are too many texts.
   void share_out(const shared_write& w);
-  /// Asks one model after the other, and proposes.
+  /// Asks one model after the other, and proposes. Refuses the write if a model refuses a text or is
+  /// unavailable, or if too many writes wait for it.
   void embed(const shared_write& w, model_shares shares);
+  /// Adds the stored embeddings to the command, frees its budget and sends it to the Raft actor. Refuses the
+  /// write instead if its deadline has passed, or if the command has become too large.
   void propose(const shared_write& w);
+  /// Frees the budget of the write, and sends the refusal. Only an `overloaded` one gets `retry_after_ms`.
   void refuse(const shared_write& w, refusal_kind kind, std::string why,
               std::uint32_t retry_after_ms = 1'000);
 

@@ -30,8 +30,8 @@ public:
   /// Returns whether the event makes its key begin to match the filter, change while it matches, or cease to
   /// match. Returns `none` if the key matches neither before nor after, or if the event is before
   /// `first_wanted`. Unless the verdict is stored, it matches the event against the filters of all groups
-  /// that watch the key, and keeps up to `kept_bytes_max` of verdicts. Precondition: the event has its former
-  /// value, if there was one.
+  /// that watch the key, and keeps up to `kept_bytes_max` of verdicts. Precondition: the filter is that of
+  /// one of these groups, and the event has its former value, if there was one.
   key_event::match match(const group_filter& filter, revision_t revision, const key_event& e,
                          std::size_t kept_bytes_max);
 

@@ -50,8 +50,10 @@ struct bert_config {
   std::vector<std::string> warnings(std::string_view query_prefix, std::string_view document_prefix) const;
 
   /// Reads config.json and, where they exist, modules.json, 1_Pooling/config.json, sentence_bert_config.json
-  /// and tokenizer_config.json. Returns errc::invalid_argument for a model that is not supported. Every error
-  /// names its file. config_sentence_transformers.json is read only for warnings, and never causes an error.
+  /// and tokenizer_config.json. Returns errc::invalid_argument for a model that is not supported, and
+  /// errc::not_found if config.json is missing, or the file of a pooling that modules.json lists. A file that
+  /// is unreadable, damaged or too large is an error too. Every error names its file.
+  /// config_sentence_transformers.json is read only for warnings, and never causes an error.
   static result<bert_config> read(const model_reader& files);
   /// Adds the settings that the vectors depend on to the model's fingerprint. Tokenizer and tensors add their
   /// own.

@@ -90,6 +90,7 @@ struct bert_kernel {
   /// Applies the activation function GELU to each number, in place.
   void (*gelu)(float* row, std::size_t count) = nullptr;
   /// Replaces the row with the numerators of the softmax of factor * row, and returns their sum.
+  /// Preconditions: `count` and `factor` are positive.
   float (*exponentials)(float* row, std::size_t count, float factor) = nullptr;
 };
 

@@ -34,7 +34,8 @@ struct bert_model_data {
   static result<std::shared_ptr<const bert_model_data>> read(const model_reader& files);
 
   /// Splits a text into at most `count_max` passages, each of which fits the model with `prefix` in front.
-  /// `measured_bytes_max` is as in passage_limits.
+  /// `measured_bytes_max` is as in passage_limits. The text after the last passage is left out. Precondition:
+  /// the prefix takes at most half of config.tokens, which bert_model::make() checks.
   std::vector<passage> passages_of(std::string_view text, std::string_view prefix, std::size_t count_max,
                                    std::size_t measured_bytes_max = SIZE_MAX) const;
 };
@@ -57,11 +58,12 @@ public:
                                                   const bert_kernel& kernel = usable_bert_kernels().back());
 
   std::uint32_t dimension() const override { return data_->config.width; }
-  /// Embeds a text as a document. Returns errc::invalid_argument for a text without tokens.
+  /// Embeds a text as a document, without a time limit. It has the other errors of embed_all().
   result<passage_vectors> embed(std::string_view text) override;
   /// Embeds the texts; short passages go through the network together. Of a query only the first passage is
-  /// embedded. A text gets errc::invalid_argument if it has no tokens, errc::unavailable if the time was over
-  /// before one of its passages began, and errc::io_error if a vector is not finite.
+  /// embedded, and of a document the first limits::passages_max. Each text has a result of its own:
+  /// errc::invalid_argument if it has no tokens, errc::unavailable if the time was over before one of its
+  /// passages began, and errc::io_error if a vector is not finite.
   embedded_batch embed_all(std::span<const std::string> texts, const embed_terms& terms) override;
   /// Returns the number of tokens of the text, without prefix, [CLS] and [SEP].
   std::size_t pieces(std::string_view text) override;

@@ -31,7 +31,8 @@ inline constexpr float rounder = 12'582'912; // 1.5 * 2^23
       std::min(std::bit_cast<std::int32_t>(value), std::bit_cast<std::int32_t>(bound)));
 }
 
-/// Returns the sum of the squared differences between the numbers of the row and `centre`.
+/// Returns the sum of the squared differences between the numbers of the row and `centre`. Here and below,
+/// `count` is a positive multiple of bert_lanes.
 [[gnu::always_inline]] inline float squares_of(const float* row, std::size_t count, float centre) {
   lanes sums{};
   for (const float* end = row + count; row != end; row += bert_lanes)

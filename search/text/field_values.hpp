@@ -22,14 +22,16 @@ public:
   /// arguments must outlive this object. Add all before the first question, because types are cached.
   void add(const inverted_index& index, const slot_set* among) { sources_.push_back({&index, among}); }
 
+  /// Returns the types that any of the documents has in exactly this field, and caches the answer.
   field_types types_of(const std::string& field);
   /// Returns whether any of the documents has a value other than null in exactly this field.
   bool has_field(const std::string& field) { return types_of(field) != field_types{}; }
   /// Returns whether any of the documents has exactly this string in the field. Strings of more than
   /// keyword_bytes_max bytes are never found.
   bool has_string(const std::string& field, std::string_view text) const;
-  /// Returns the first string of the field for which `fits` holds. Returns nothing if there is none, or none
-  /// among the first `most` different ones.
+  /// Returns the first string of the field for which `fits` holds, or nothing. Gives up, and returns nothing,
+  /// after `most` calls of `fits`; `most` must not be 0. Repeated strings are mostly skipped, but `fits` may
+  /// get one again. It never gets a string of more than keyword_bytes_max bytes.
   std::optional<std::string> find_string(const std::string& field, std::size_t most,
                                          const std::function<bool(std::string_view)>& fits) const;
 

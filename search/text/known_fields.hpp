@@ -25,9 +25,10 @@ public:
   /// Returns a warning if documents have this field but none has a number in it, so that a boost by it has no
   /// effect. Otherwise returns an empty text.
   std::string problem_of_boosted(const std::string& name) const;
-  /// Returns the field that was most likely meant by a name that no document has: the same in another letter
-  /// case, one or two edits away, or a path that begins or ends with the name. Returns an empty text if there
-  /// is none. Its time grows with the number of fields in the index.
+  /// Returns the field that was most likely meant by a name that no document has. In order of preference,
+  /// that is the same in another letter case, one edit away (for names of at least 3 bytes), two edits away
+  /// (at least 6), or a path that begins or ends with the name. Returns an empty text if there is none. Its
+  /// time grows with the number of fields in the index.
   std::string nearest(std::string_view name) const;
   /// Returns up to `most` fields with their types, preferring the least nested and then the first by name.
   /// Leaves out internal fields. Its time grows with the number of fields in the index.

@@ -44,7 +44,7 @@ public:
       : bytes_(std::string_view{reinterpret_cast<const char*>(v.data()), v.size_bytes()}) {}
   /// Refers to the numbers from byte `offset` on, a multiple of 4, in bytes that the state machine holds too.
   /// `normalised` is the dimension if the vector is to be scaled to length 1, and otherwise 0. If `bytes` is
-  /// a handle of bytes on disk, they are not read yet.
+  /// a handle of bytes on disk, they are not read yet. Precondition: a vector to be scaled is not all zeros.
   stored_vector(blob bytes, std::uint32_t offset, std::uint16_t normalised)
       : bytes_(std::move(bytes)), offset_(offset), normalised_(normalised), is_shared_(true),
         is_on_disk_(bytes_.is_handle()) {
@@ -57,11 +57,13 @@ public:
   scaled_floats floats() const {
     return {reinterpret_cast<const float*>(bytes_.view().data() + offset_), factor_};
   }
-  /// Returns the vector with its numbers in memory, and reads them if they are on disk.
+  /// Returns the vector with its numbers in memory, and reads them if they are on disk. That may wait, and
+  /// throws unreadable_value if it fails.
   stored_vector loaded() const {
     return is_on_disk() ? stored_vector{bytes_.loaded(), offset_, normalised_} : *this;
   }
-  /// Returns a copy of the scaled numbers, and reads them if they are on disk. Precondition: it is not empty.
+  /// Returns a copy of the scaled numbers of loaded(). Precondition: the vector is not empty, and has this
+  /// dimension.
   std::vector<float> numbers(std::size_t dimension) const {
     std::vector<float> out(dimension);
     loaded().floats().copy_to(out);

@@ -31,7 +31,8 @@ struct quantisation {
 /// with more bits than they are.
 class vector_probe {
 public:
-  /// Precondition: admissible(v).
+  /// Quantises the vector. Preconditions: it is admissible(), and has the dimension of the stores that it is
+  /// compared with.
   explicit vector_probe(std::vector<float> v);
 
   std::span<const float> numbers() const { return numbers_; }
@@ -44,7 +45,9 @@ private:
   quantisation form_;
 };
 
-/// Vectors get ids from 0 in the order of append(). Distances are those of distance_for().
+/// Vectors get ids from 0 in the order of append(). Distances are those of distance_for(). All vectors must
+/// have the store's dimension. append(), loaded(), numbers_of(), distance() and estimate() may read floats
+/// from disk, which waits and may throw unreadable_value.
 class vector_store {
 public:
   explicit vector_store(std::uint32_t dimension);
@@ -80,7 +83,7 @@ public:
     return distance_bounds(m, from, id).first;
   }
   /// Returns a lower and an upper bound of distance(). Reads no floats. `next` is the id that the caller will
-  /// compare next, whose code is prefetched; it does not affect the result.
+  /// compare next, whose code is prefetched. It must be below size(), and does not affect the result.
   std::pair<float, float> distance_bounds(vector_metric m, const vector_probe& from, std::uint32_t id,
                                           std::uint32_t next = 0) const;
   /// Returns the distance by int8 if that is certain to be within about an eighth of distance(), and

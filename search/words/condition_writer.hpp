@@ -66,6 +66,7 @@ public:
     add(name_);
   }
 
+  /// Appends a lexeme with its own byte range, and extends the range of the condition to its end.
   void add(lexeme one) {
     end_ = one.end > end_ ? one.end : end_;
     out_.push_back(std::move(one));

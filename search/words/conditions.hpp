@@ -14,11 +14,6 @@ namespace troupe::search {
 
 struct no_condition {};
 
-/// Reads the condition that begins at `at` of a text in UTF-8; the last lexeme ends where it ends. A problem
-/// for a spelling that troupe has no equal of. Conditions that are spelt with words (`price IS NULL`) are
-/// read only in a filter: a query may be looking for these words. With `only_fields`, `stock: 0` and
-/// `made in (china)` do not also stand for their words.
-std::variant<no_condition, std::vector<lexeme>, query_problem>
 /// Reads the condition that begins at byte `at` of a text in UTF-8. Returns its lexemes, of which the last
 /// ends where the condition does. Returns no_condition if the lexer should read the text itself, which
 /// includes a plain `name:word`. Returns a problem for a malformed condition, and for a spelling that troupe
@@ -27,6 +22,7 @@ std::variant<no_condition, std::vector<lexeme>, query_problem>
 /// Conditions that are spelt with words (`price IS NULL`) are read only `in_filter`, because a query may be
 /// looking for these words. `stock: 0` and `made in (china)` also stand for their words, unless `only_fields`
 /// is set.
+std::variant<no_condition, std::vector<lexeme>, query_problem>
 read_condition(std::string_view text, std::size_t at, bool in_filter, bool only_fields = false);
 
 } // namespace troupe::search

@@ -42,20 +42,24 @@ public:
   /// Returns an empty text if there is none.
   std::string_view comparison();
 
-  /// Reads a text in quotation marks of any kind, without skipping space. Returns nothing if none begins
-  /// here, or it is not closed; marks other than `"` have to close within 1,024 bytes. In single quotes or
-  /// backticks it may also stand for a number (lexeme::loose).
+  /// Reads a text in quotation marks of any kind, without skipping space. The lexeme has it without the marks
+  /// and with escapes replaced. Returns nothing if none begins here, or it is not closed. Marks other than
+  /// `"` have to close within 1,024 bytes, and do not close before an ASCII letter or digit, as in 'O'Brien'.
+  /// In single quotes or backticks the text may also stand for a number (lexeme::loose).
   std::optional<lexeme> quoted();
-  /// Reads the name of a field, with or without quotation marks, without skipping space.
+  /// Reads the name of a field, with or without quotation marks, without skipping space. Returns nothing if
+  /// the quotation marks are not closed, or a name without them fails is_field_name().
   std::optional<lexeme> name();
-  /// Reads a value after any space. Without quotation marks it ends where at_boundary() holds, at an opening
-  /// parenthesis, at a double quotation mark, or at one of the characters in `stops`, where a dot stands for
-  /// "..". Only a time may then contain spaces.
+  /// Reads a value after any space, or returns nothing if none follows. Without quotation marks it ends where
+  /// at_boundary() holds, at an opening parenthesis, at a double quotation mark, or at one of the characters
+  /// in `stops`, where a dot stands for "..". Only a time may then contain spaces. An unclosed mark other
+  /// than `"` is read as part of such a value.
   std::optional<lexeme> value(std::string_view stops = {});
 
 private:
   /// Returns the offset at which the run of name characters from here ends.
   std::size_t name_end() const;
+  /// Implements take_capitals() and, with `any_case`, take_any_case().
   bool take_word(std::string_view word, bool any_case);
   /// Advances to the end of a value without quotation marks; see value().
   void skip_bare(std::string_view stops);

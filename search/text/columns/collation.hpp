@@ -23,7 +23,7 @@ public:
   /// their instants, and strings that the language takes for equal are ordered by their bytes.
   std::string key_of(std::string_view text) const;
   /// Returns false if `text` certainly comes after the string with this sort key, in the given direction, and
-  /// true otherwise. It is faster than key_of().
+  /// true otherwise. It is faster than key_of(). Precondition: `key` comes from key_of() of this collation.
   bool may_reach(std::string_view text, std::string_view key, bool descending) const;
 
 private:

@@ -145,6 +145,7 @@ inline std::uint64_t bits_equal(std::span<const std::uint32_t> chunk, std::uint3
 }
 
 /// Inserts into `out` the slots, live or not, of the values for which choose(chunk) returns a set bit.
+/// Precondition: `out` has room for all slots of the table.
 template <class T, class Choose>
 void insert_chosen(const column_of<T>& column, const slot_table& table, pace pacing, slot_set& out,
                    Choose choose) {

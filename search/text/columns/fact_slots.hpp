@@ -23,8 +23,10 @@ public:
     const auto at = std::size_t{g.list & ~is_far} * group_facts + within;
     return g.first + ((g.list & is_far) != 0 ? far_[at] : near_[at]);
   }
+  /// Returns the last stored slot number. Precondition: there is one.
   slot_t back() const { return (*this)[size_ - 1]; }
 
+  /// Appends a stored slot number, and widens the encoding of the last group if the number does not fit it.
   void push_back(slot_t stored) {
     const auto within = static_cast<slot_t>(size_++ % group_facts);
     if (within == 0) push_tightly(groups_, {stored, consecutive});

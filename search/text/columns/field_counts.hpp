@@ -12,7 +12,8 @@
 namespace troupe::search {
 
 /// Groups the documents `among` by their value in a field. Of several values the first one counts, with
-/// numbers before booleans before strings. A document without a value is a group of its own.
+/// numbers before booleans before strings. A document without a value is a group of its own. A string of more
+/// than keyword_bytes_max bytes counts as no value.
 class slot_groups {
 public:
   slot_groups(const inverted_index& index, pace pacing, std::string_view field, const slot_set& among);

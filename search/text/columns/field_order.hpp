@@ -10,13 +10,15 @@
 
 namespace troupe::search {
 
-/// Applies one sort key to `choice`: moves the slots that are certainly among the first to `chosen`, and
-/// drops those that certainly are not. Ties stay undecided for the next key. Documents without a value come
-/// last. Takes one pass over the field's columns.
+/// Applies one sort key to `choice`: moves the slots that are certainly among the first to `chosen`, lowers
+/// `wanted` by their number, and drops those that certainly are not. Ties stay undecided for the next key. In
+/// either direction numbers come first, then booleans, strings, and documents without a value. Takes one pass
+/// over the field's columns. Precondition: `choice.wanted` is not 0.
 void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
                      const collation* alphabet);
 
-/// Returns the value by which this key sorts the document, of kind `none` if it has none in the field.
+/// Returns the value by which this key sorts the document, of kind `none` if it has none in the field. A
+/// string of more than keyword_bytes_max bytes counts as no value, here and in narrow_by_field().
 sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s,
                          const collation* alphabet = nullptr);
 

@@ -11,7 +11,7 @@
 namespace troupe::search {
 
 /// A document with several points is within an area if any of them is, and its distance is that of the
-/// nearest. The index must outlive this object.
+/// nearest. The object is valid until the index changes.
 class field_places {
 public:
   field_places(const inverted_index& index, pace pacing, std::string_view field);
@@ -22,7 +22,8 @@ public:
   void keep_within(const geo_box& box, slot_set& among) const;
   /// Returns the distance in metres, rounded to millimetres, or nothing if the document has no point.
   std::optional<double> distance_of(slot_t s, const geo_near& from) const;
-  /// Does what narrow_by_field() does, with the distance as the sort key.
+  /// Applies the distance from `from` as a sort key to `choice`, as narrow_by_field() does with a field.
+  /// Documents without a point come last in either direction. Precondition: `choice.wanted` is not 0.
   void narrow_by_distance(const geo_near& from, bool descending, slot_choice& choice) const;
   /// Returns false if invalid_among() would certainly find nothing. Takes constant time.
   bool may_have_invalid() const { return !column_->booleans.slots.empty(); }

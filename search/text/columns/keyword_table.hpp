@@ -43,8 +43,9 @@ public:
   }
 
   /// Counts one more fact with this text of at most keyword_bytes_max bytes, and returns the text's number.
-  /// `value` is that of the fact's document; the text is copied if the value does not contain it. `replaced`
-  /// is the document's former value: a keyword that shares it may then move to the new one without a copy.
+  /// `value` is that of the fact's document, or empty. A new keyword shares it if refer_to() can, and is
+  /// copied otherwise. A keyword that shares another value is copied now, unless that value is `replaced`,
+  /// the document's former one: then it may move to `value` without a copy.
   term_id acquire(std::string_view text, const blob& value, const blob& replaced = {}) {
     return acquire(hashed{text, hash_of_text(text)}, value, replaced);
   }
@@ -55,6 +56,7 @@ public:
   };
   /// Hashes the text and prefetches its entry of the hash table, for a later acquire().
   hashed prefetch(std::string_view text) const;
+  /// Does what acquire() does for a text, with the result of prefetch().
   term_id acquire(const hashed& wanted, const blob& value, const blob& replaced = {});
   /// Counts one more fact for a keyword that is in use.
   void acquire(term_id id) { ++keywords_[id].facts; }
@@ -78,6 +80,7 @@ public:
 
   void reserve(std::size_t keywords);
 
+  /// Returns the bytes of the table and of the copied texts, without the values that keywords share.
   std::uint64_t memory_bytes() const;
 
 private:

@@ -39,9 +39,9 @@ public:
     current_ = value;
   }
 
-  /// Moves the slots that are certainly among the first from `undecided` to `chosen`. Returns true if at
-  /// least `count` slots had a value; then only those that tie for the last ranks remain undecided. Otherwise
-  /// those without a value remain.
+  /// Moves the slots that are certainly among the first from `undecided` to `chosen`, and lowers `wanted` by
+  /// their number. Returns true if at least `count` slots had a value; then only those that tie for the last
+  /// ranks remain undecided. Otherwise those without a value remain. Call it once, after the last offer().
   bool decide(slot_choice& choice) {
     keep_current();
     if (ahead_.size() >= count_) tighten();
@@ -74,7 +74,8 @@ private:
     if (ahead_.size() > 2 * count_ + 32) tighten();
   }
 
-  /// Moves the bound to the value of rank `count_` in `ahead_`, and drops the slots beyond it.
+  /// Moves the bound to the value of rank `count_` in `ahead_`. The slots at the new bound replace `ties_`,
+  /// and those beyond it are dropped. Precondition: `ahead_` has at least `count_` slots.
   void tighten() {
     const auto last = ahead_.begin() + static_cast<std::ptrdiff_t>(count_ - 1);
     std::nth_element(ahead_.begin(), last, ahead_.end(),

@@ -15,15 +15,19 @@ class score_boosts {
 public:
   score_boosts(const inverted_index& index, pace pacing) : index_(index), pacing_(pacing) {}
 
-  /// Adds a boost by a number n in the field. Its factor is `weight` to the power of log10(1 + n), mirrored
-  /// for negative n. Does nothing if the index has no such field.
+  /// Adds a boost by the document's largest number n in the field. Its factor is `weight` to the power of
+  /// log10(1 + n), mirrored for negative n, and kept between 1e-9 and 1e9. Does nothing if the index has no
+  /// such field.
   void add_field(std::string text, std::string_view field, double weight);
   /// Adds a boost that gives the slots in `holding` the factor `weight`.
   void add_condition(std::string text, slot_set holding, double weight);
   /// Adds a boost that decays with the time in the field. The factor is `weight` at `now_ms`, and its
-  /// difference from 1 halves with each `half` milliseconds before or after that.
+  /// difference from 1 halves with each `half` milliseconds before or after that. Of several times the
+  /// nearest counts. Adds nothing if the index has no such field. Preconditions: `half` is positive, and all
+  /// calls pass the same `now_ms`.
   void add_age(std::string text, std::string_view field, double weight, double half, std::int64_t now_ms);
-  /// Adds a boost that decays in the same way, with each `half` metres of distance from `from`.
+  /// Adds a boost that decays in the same way, with each `half` metres of distance from `from`. It copies
+  /// `places`. Preconditions: `half` is positive, and all calls pass the same `from`.
   void add_distance(std::string text, const field_places& places, double weight, double half,
                     const geo_near& from);
 
@@ -62,8 +66,9 @@ private:
   double measure_of(const boost& one, json_number number) const { return measure_of(one, number.nearest); }
   /// Returns the measure of a string: -infinity unless the boost decays and the string is a time.
   double measure_of(const boost& one, term_id keyword) const;
+  /// Returns the factor of one boost for a document. For a number or an age it updates `last_fact`.
   double factor_of(const boost& one, slot_t s) const;
-  /// Returns those of the slots that have at least this measure.
+  /// Returns those of the slots that have at least this measure. Precondition: the boost is not a condition.
   slot_set reaching(const boost& one, double measure, slot_set among) const;
 
   const inverted_index& index_;

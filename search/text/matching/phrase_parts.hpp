@@ -8,7 +8,7 @@
 namespace troupe::search {
 
 /// Returns whether a folded word has this prefix, suffix or infix. For a prefix and an infix, the other
-/// spellings in query_node::terms count too.
+/// spellings in query_node::terms count too. Precondition: the part is not of type `word`.
 bool fits_part(const query_node& part, std::string_view word);
 
 /// Returns the terms that a part stands for, in ascending order. For a word they may include terms that the
@@ -19,8 +19,9 @@ std::vector<term_number> terms_of_part(const index_view& view, const query_node&
 /// `has_other_forms`.
 void look_up_part(const index_view& view, query_node& part);
 
-/// Returns the documents that have the phrase in these fields, in slot order. Takes any node of type
-/// `phrase`; one without parts is passed to the overload for plain terms.
+/// Returns the documents that have the phrase in these fields, in slot order. They may include documents that
+/// the view hides. Takes any node of type `phrase`; one without parts is passed to the overload for plain
+/// terms. Occurrences are weighted by their fields only if the node has exactly one part.
 std::vector<found_match> find_phrase(const index_view& view, const query_node& phrase,
                                      const field_choice& fields);
 

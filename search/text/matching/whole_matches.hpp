@@ -11,9 +11,11 @@ namespace troupe::search {
 /// Supplied by the caller. Returns what index_view::completions_of() does for this prefix.
 using completer = std::function<const std::vector<completion>&(const std::string& beginning)>;
 
-/// Returns the matches of a node of type `whole` in slot order, each weighted by its best text. A text that
-/// many documents have counts only if it was typed exactly. The index does not know the field of a text, so
-/// if `fields` names some, a text counts if one of those fields has the same number of words.
+/// Returns the matches of a node of type `whole` in slot order, each weighted by its best text, without the
+/// documents that the view hides. A text that many documents have counts only if it was typed exactly. A JSON
+/// number that equals the query weighs less, and counts only if no text matches exactly. The index does not
+/// know the field of a text, so if `fields` names some, a text counts if one of those fields has the same
+/// number of words.
 std::vector<weighted_match> find_wholes(const index_view& view, const query_node& whole,
                                         const field_choice& fields, const completer& completions_of);
 

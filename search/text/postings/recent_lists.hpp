@@ -29,12 +29,14 @@ using phrase_finder = std::function<std::vector<found_match>()>;
 class recent_lists {
 public:
   /// Returns the completions of this prefix, from the cache or else from the caller's find(). Only long lists
-  /// are cached, until a document changes.
+  /// are cached, until a document changes. The prefix is the whole key, so the result of find() must not
+  /// depend on which documents a view hides.
   std::vector<completion> completions_of(const inverted_index& index, std::string_view beginning,
                                          const std::function<std::vector<completion>()>& find);
   /// Returns the matches of this phrase, from the cache or else from the caller's find(). One search asks up
   /// to three times, so the latest few results are cached until a document changes, unless they are very
-  /// long.
+  /// long. The phrase is the whole key, so find() must search all fields alike, and include the documents
+  /// that a view hides.
   std::vector<found_match> phrase_matches(const inverted_index& index, const phrase_terms& phrase,
                                           const phrase_finder& find);
 

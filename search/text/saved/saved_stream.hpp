@@ -120,6 +120,7 @@ public:
   bool is_at_end() const { return !failed_ && at_ == end_; }
 
 private:
+  /// Does the work of next() unless a varint of one byte follows. After a failure no bytes are left.
   std::uint64_t longer() {
     std::uint64_t v = 0;
     for (unsigned shift = 0; shift < 35 && at_ != end_; shift += 7) {

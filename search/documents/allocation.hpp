@@ -23,7 +23,7 @@ std::size_t capacity_bytes(const std::vector<T>& v) {
 }
 
 /// Makes room for a total of `size` elements. If it has to grow the vector, it reserves about a quarter more
-/// instead of doubling, but at most `most` elements.
+/// instead of doubling, but at most `most` elements. Precondition: `size` is at most `most`.
 template <class T>
 void make_room(std::vector<T>& v, std::size_t size, std::size_t most = SIZE_MAX) {
   if (size > v.capacity()) [[unlikely]]

@@ -25,7 +25,8 @@ public:
   }
 
   /// While it lives, the work is marked as filling a cache: the search should not be abandoned then, and
-  /// afterwards the allowance is restored to what it was. `meter` may be null.
+  /// afterwards the allowance is restored to what it was. `meter` may be null. A meter may have only one at a
+  /// time.
   class cache_fill {
   public:
     explicit cache_fill(work_meter* meter) : meter_(meter), left_(meter ? meter->left_ : 0) {

@@ -20,7 +20,8 @@ struct grid_point {
   std::uint32_t lat = 0; ///< up to north_pole
   std::uint32_t lng = 0; ///< below circle
 
-  /// Precondition: the latitude is from -90 to 90, and the longitude from -540 to 540.
+  /// Returns the nearest point of the grid; longitudes wrap around at the date line. Precondition: the
+  /// latitude is from -90 to 90, and the longitude from -540 to 540.
   static grid_point of_degrees(double lat, double lng) {
     return {static_cast<std::uint32_t>(std::llround((lat + 90) * units_in_degree)),
             static_cast<std::uint32_t>(std::llround((lng + 540) * units_in_degree) % circle)};
@@ -47,7 +48,8 @@ inline std::string points_field(std::string_view field) {
 }
 
 /// Appends the facts of points_field() for each of these fields of a JSON value. A point is an object with
-/// latitude and longitude, or a GeoJSON point; a field may have an array of them. Nulls are skipped.
+/// latitude and longitude, or a GeoJSON point; a field may have an array of them. Nulls are skipped, and so
+/// is all that follows the first parts_per_document_max facts of a field.
 void add_points(std::string_view json, std::span<const std::string> fields, std::vector<field_fact>& facts);
 
 } // namespace troupe::search

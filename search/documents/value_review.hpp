@@ -27,8 +27,8 @@ std::optional<value_warning> review_value(const index_scope& scope, const put_op
 using put_reviewer = std::function<std::optional<value_warning>(const put_operation&)>;
 
 /// Calls the caller's `review_put` for every put of the transaction, in both branches and in nested ones.
-/// Each branch keeps the texts of the first write_warnings_max warnings, and counts all. Returns null if
-/// there is no warning.
+/// Each branch keeps the texts of the first write_warnings_max warnings, followed by one that says how many
+/// were left out, if any. Its counts cover all. Returns null if there is no warning.
 std::shared_ptr<const write_warnings> review_write(const transaction& write, const put_reviewer& review_put);
 
 } // namespace troupe::search

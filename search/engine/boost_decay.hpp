@@ -17,7 +17,8 @@ struct boost_decay {
 
 /// Parses a boost such as "published~30d" or "@distance~5km". Returns nothing for other kinds of boosts, and
 /// if a readable value has a field with that whole name, including the tilde. A decay that cannot work, for
-/// example because its field holds no times, is returned with `problem` set.
+/// example because its field holds no times, is returned with `problem` set. Precondition: there is a text
+/// index.
 std::optional<boost_decay> decay_of(const score_boost& boost, const search_context& c);
 
 } // namespace troupe::search

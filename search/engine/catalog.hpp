@@ -68,13 +68,15 @@ public:
 
   // These change the whole catalog.
 
-  /// Switches to this table of collections, and begins a rebuild if one is needed. Settings that only concern
-  /// searches take effect at once. Does nothing if the table has the current version. Call it before putting
-  /// values that were read together with this table.
+  /// Switches to this table of collections, and begins a rebuild if one is needed. A collection that is not
+  /// indexed or has no documents gets its part at once, and a running rebuild that no longer fits is
+  /// abandoned. Settings that only concern searches take effect at once too. Does nothing if the table has
+  /// the current version. Call it before putting values that were read together with this table.
   void use(const collection_table& collections);
   /// Switches to this model of the cluster, and drops the vectors of the former one. Collections with a model
   /// of their own keep their vectors. `graph` has the HNSW settings for all models; without it no vectors are
-  /// kept at all. Fails as engine::reset_vectors() does.
+  /// kept at all. Fails as engine::reset_vectors() does, and then leaves the switch half done:
+  /// cluster_model() is the new one, but engines may keep their former vectors.
   result<void> use_model(const embedding_model& of_cluster, std::optional<vector_settings> graph);
   /// Drops the vectors that rest() has for the keys with this prefix. The documents stay.
   void drop_vectors(const std::string& prefix);
@@ -98,11 +100,12 @@ public:
 
   // These change only the parts that parts_changed_by() names for the key.
 
-  /// Calls engine::put() on the part that owns the key, and on an engine that is being filled with it. Only a
-  /// catalog_loader passes `loaded`.
+  /// Calls engine::put() on the part that owns the key, and on an engine that is being filled with it. Also
+  /// adds the key to catalog_part::left_out, or removes it from there. Only a catalog_loader passes `loaded`.
   void put(std::string_view key, blob value, media_type type, revision_t mod_revision,
            bool has_vector = false, loaded_by_engine loaded = {});
-  /// Erases the key from the part that owns it, and from an engine that is being filled with it.
+  /// Erases the key from the part that owns it, from an engine that is being filled with it, and from
+  /// catalog_part::left_out.
   void erase(std::string_view key);
   /// Calls engine::put_embedding() on the same engines as put(). Succeeds without effect for an engine whose
   /// collection has no vectors, or which still has a former model that these vectors do not fit.
@@ -119,7 +122,8 @@ public:
   // These change only the part that they name, or none.
 
   /// Does a bounded step of the background work of a part: it erases foreign documents and calls
-  /// engine::merge_some(). An engine that is being filled for the same prefix gets a step too.
+  /// engine::merge_some(). An engine that is being filled for the same prefix gets a step too. Skips a part
+  /// without catalog_part::has_work, and clears that flag when nothing is left to do.
   void merge_part(const std::string& name);
   /// Lets another thread change these parts, while this one changes others. Until take_back(), nobody else
   /// may read them: has_lent() says when a function that reads engines must not be called.
@@ -186,7 +190,8 @@ public:
   part_set parts_changed_by(const std::string& prefix) const;
   /// Returns whether any of these parts is lent.
   bool has_lent(const part_set& among) const;
-  /// Returns the names of those of these parts that merge_part() is to be called for. Leaves out lent ones.
+  /// Returns the names of those of these parts that merge_part() is to be called for. Leaves out lent ones. A
+  /// name may be listed twice while a new engine is being filled for its prefix.
   std::vector<std::string> parts_with_work(const part_set& among) const;
   /// Returns the revision at which the key is indexed. Returns nothing if it is not, or if an engine that is
   /// being filled does not have that revision yet.
@@ -234,7 +239,8 @@ private:
   }
   /// Marks the parts as lent or not, and gives their engines the analyzers of the thread that now has them.
   void set_lent(const part_set& parts, bool is_lent);
-  /// Returns the engine of owner_of(key), and marks that part as having work.
+  /// Returns the engine of owner_of(key), and marks that part as having work. The result is empty if that
+  /// part is not indexed.
   std::optional<engine>& owner_to_change(std::string_view key);
   /// Adds the key to `left_out` of part_around(key), or removes it from there.
   void note_left_out(std::string_view key, bool is_left_out);
@@ -247,19 +253,23 @@ private:
   catalog_part make_part(const collection_table::row& of);
   /// Returns the collections of the table that overlap this prefix: those within it, and one around it.
   std::vector<collection_table::row> collections_at(const std::string& prefix) const;
-  /// Abandons the running rebuild if it no longer fits the table. Otherwise passes new search settings on to
-  /// the engine that is being filled.
+  /// Abandons the running rebuild if it no longer fits the table, and marks its prefix as foreign in rest()
+  /// if it was filling that. A rebuild that still fits gets the new search settings for its engine.
   void check_rebuild();
-  /// Returns whether the scan has ended, and a new engine has linked nearly all its vectors into the graph.
+  /// Returns whether a rebuild is running whose scan has ended, and whose new engine, if it has one, has
+  /// linked nearly all its vectors into the graph.
   bool is_rebuild_complete() const;
   /// Lets the part take over all keys of its prefix. Drops the parts at or within that prefix, and marks the
-  /// prefix as foreign in the surrounding part if that has such documents.
+  /// prefix as foreign in the surrounding part if that has such documents. The part inherits their `left_out`
+  /// keys with its prefix. A rebuild that fills another engine for the same prefix is abandoned.
   void install(catalog_part made);
-  /// Installs the part that was filled or, if rest() was filled, drops the parts of the removed collections.
+  /// Ends the rebuild: installs the part that was filled or, if rest() was filled, drops the parts of the
+  /// removed collections. Precondition: is_rebuild_complete().
   void finish_rebuild();
-  /// Begins the next rebuild, or sets `settled_` if none is needed. Begins none while one is running or a
-  /// part has foreign prefixes. Removed collections come last, because the rebuild of a new collection also
-  /// drops the parts within its prefix.
+  /// Begins the next rebuild, unless one is running or a part has foreign prefixes. Sets `settled_` if no
+  /// rebuild is running or needed and no prefix is foreign, and clears it otherwise. It changes only that and
+  /// `rebuild_`: parts take over in use() and settle(). Removed collections come last, because the rebuild of
+  /// a new collection also drops the parts within its prefix.
   void plan();
 
   engine_settings settings_;

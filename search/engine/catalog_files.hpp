@@ -11,14 +11,16 @@
 namespace troupe::search {
 
 /// A callback of the caller, which a save calls before it writes each part, and with an empty set after the
-/// last one. Until the next call the save reads only the part `next`, so any thread may change the others.
-/// During the call every part may be changed.
+/// last one. That last call is missing if save_vectors() writes no file for collections. Until the next call
+/// the save reads only the part `next`, so any thread may change the others. During the call every part may
+/// be changed. The callback is optional.
 using part_entry = std::function<void(const part_set& next)>;
 
 /// Estimates what a restart would have to index again because it is not saved: bytes of text, or a number of
 /// vectors.
 std::uint64_t unsaved(const catalog& from, index_kind of);
-/// Tells all engines that a save of this kind of index begins. They reclaim no space until end_save().
+/// Tells all engines that a save of this kind of index begins. Their text indexes reclaim no space until
+/// end_save().
 void begin_save(catalog& index, index_kind of);
 /// Ends the save. If it has succeeded (`saved`), the changes before begin_save() no longer count in
 /// unsaved().
@@ -35,13 +37,16 @@ result<void> save_text(const catalog& from, file_system& disk, const std::string
 /// Returns the path of the file with the vectors of collections, given that of the file for all other keys.
 std::string collection_vectors_path(const std::string& path);
 /// Writes the vector graph of the keys outside of collections to `path`, and those of collections to
-/// collection_vectors_path(). The callback `enter` may put and erase values. After any other change of the
-/// catalog it must throw to abandon the save. errc::not_found: the catalog has no vector index.
+/// collection_vectors_path(). It skips the first file if only collections have a model, and the second if the
+/// table of collections has version 0. The callback `enter` may put and erase values. After any other change
+/// of the catalog it must throw to abandon the save. errc::not_found: the catalog has no vector index.
 result<void> save_vectors(const catalog& from, file_system& disk, const std::string& path,
                           const part_entry& enter = {});
 /// Reads the files of save_vectors() into the engines, as engine::load_vectors() does: searches see the
-/// vectors only once they are adopted. Skips the vectors of collections that no longer exist. One of the two
-/// files may be missing. After an error, some engines may have loaded their vectors.
+/// vectors only once they are adopted. Skips the vectors of collections that no longer exist. The file of the
+/// collections may be missing. The one at `path` may be missing only if the other exists and some collection
+/// has its own model; otherwise that is errc::not_found. After an error, some engines may have loaded their
+/// vectors.
 result<void> load_vectors(catalog& into, file_system& disk, const std::string& path);
 /// Drops the loaded vectors that no value has adopted, in all engines.
 void drop_unadopted(catalog& index);

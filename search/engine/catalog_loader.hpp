@@ -29,7 +29,8 @@ public:
            bool has_vector = false);
 
   /// Does a few milliseconds of the remaining work, such as erasing loaded documents that were not put. Call
-  /// it after the last put(), until it returns the catalog.
+  /// it after the last put(), until it returns the catalog. The catalog is moved out, so the loader has none
+  /// afterwards.
   std::optional<catalog> finish_some();
   /// Returns how many of the values that were put did not have to be indexed.
   std::uint64_t confirmed() const;
@@ -37,7 +38,8 @@ public:
 private:
   explicit catalog_loader(catalog empty) : index_(std::move(empty)) {}
   /// Reads the next saved index into the engine with this prefix, or without one into that of rest(). Skips
-  /// the index if there is no such engine, or if engine::text_dependencies() differ.
+  /// the index if there is no such engine, or if engine::text_dependencies() differ; only the latter adds to
+  /// unused().
   void read_part(index_reader& in, const std::optional<std::string>& prefix);
 
   catalog index_;

@@ -9,8 +9,11 @@
 namespace troupe::search {
 
 /// Chooses the model of a search, as choose_model() does. It is the cluster's for a text search, and if no
-/// collection has its own. The result is valid until the catalog changes. Precondition: changes_model_for()
-/// is false.
+/// collection has its own. The result always has a model, which is valid until the catalog changes, so the
+/// caller must check `refusal`: beside those of choose_model(), an unknown collection or a key of `like`
+/// without a vector is refused, but only if some collection has its own model. A `warning` belongs in the
+/// answer, and with `meets_no_vector` the query need not be embedded. Precondition: changes_model_for() is
+/// false.
 model_choice model_for(const catalog& from, const search_request& request, const key_ranges* readable);
 /// Returns whether the collection or the prefix of the request confines it to a collection without vectors.
 bool is_within_collection_without_vectors(const collection_table& table, const search_request& request);
@@ -23,7 +26,8 @@ bool changes_model_for(const catalog& from, const search_request& request, const
 result<std::vector<float>> vector_like(const catalog& from, const std::string& key,
                                        const key_ranges* readable);
 /// Fills in the fields and texts of a hit's passages from the value that the hit holds; see
-/// passages_with_text(). Passages of vectors that clients have supplied get no text.
+/// passages_with_text(). Passages of vectors that clients have supplied get no text. For the others, a value
+/// that is a handle is loaded into the hit. Does nothing if the hit has no passages.
 void add_passage_texts(const catalog& from, search_hit& hit, const pace& pacing = {});
 
 } // namespace troupe::search

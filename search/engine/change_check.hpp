@@ -13,7 +13,8 @@ namespace troupe::search {
 /// Parses the filter for one engine; it is called again for each page. Unlike in prepare(), the meaning of
 /// the filter depends neither on rules nor on the values that are left, and it is not evaluated yet. Refuses
 /// a filter that is malformed, has no condition (except `*`), has words too long to be compared whole, looks
-/// for words in a field that is not searched, or looks for any words in a strict change.
+/// for any words in a strict change, or gets one of collection_warnings(), as for words in a field that is
+/// not searched. Precondition: there is a text index.
 or_refusal<search_plan> plan_change(const search_context& c);
 
 /// Compares the filter with the values, before the first of them is changed. The arguments of the constructor
@@ -25,7 +26,8 @@ public:
 
   /// Adds the values of one engine. Call it for each engine that has values in the range of the change;
   /// `keys` is that engine's share of the range. A field counts as known if any `readable` value of such an
-  /// engine has it, even outside the range. A null `readable` allows all keys.
+  /// engine has it, even outside the range. A null `readable` allows all keys. If plan_change() refuses the
+  /// filter, verdict() returns that refusal.
   void add(const engine_indexes& index, const key_ranges* readable, const key_ranges& keys);
   /// Returns a refusal, or a result that has only warnings. Call it after the last add().
   search_result verdict();

@@ -39,7 +39,8 @@ std::vector<text_part> embeddable_parts(const document& d, std::span<const std::
 inline constexpr std::string_view embedded_separator = ". ";
 
 /// Returns the text that is embedded for a value, by the settings of its collection. Returns nothing if the
-/// value is outside the scope, its collection has no vectors, or it holds no text.
+/// value is outside the scope, if its collection has no vectors or a model of its own whose vectors come from
+/// clients, or if it holds no text. The cluster's model is not considered.
 std::optional<std::string> text_to_embed(const index_scope& scope, const collection_table& collections,
                                          std::string_view key, std::string_view value, media_type type);
 

@@ -25,7 +25,9 @@ struct engine_indexes {
     const auto bytes = e.type == media_type::bytes ? blob{} : e.value.loaded(); // bytes have no text
     return {e.key, bytes.view(), e.type, e.mod_revision, bytes};
   }
-  /// Returns the texts and facts that the text index takes from a value under `settings`.
+  /// Returns the texts and facts that the text index takes from a value under `settings`. There are no texts
+  /// if the value is too large for the scope, or the index serves only text_use::ranking. A value beyond the
+  /// limits of extract() gets a fact in partial_field.
   extracted content_of(const document& d) const;
 
   engine_settings settings;

@@ -13,6 +13,8 @@ namespace troupe::search {
 
 /// The plan must outlive it, and must have a text index.
 struct fused_hits {
+  /// Evaluates the words of the query and the filter, and with search_request::explain fills `ranks`.
+  /// Precondition: find_nearest() has returned `nearest` for this plan.
   fused_hits(const search_plan& p, meaning_scale scale, nearest_values nearest);
 
   /// Returns the first `depth` hits among these slots, by score or by the sort keys of the request. It serves

@@ -43,8 +43,8 @@ struct evidence {
 /// Scores the hits of one plan, which must outlive it.
 class fusion {
 public:
-  /// Evaluates the words of the query. `with_vector` has the documents that pass the filter and have a
-  /// vector.
+  /// Evaluates the words of the query into `some`, `all` and `exact`, which stay empty in a semantic search.
+  /// `with_vector` has the documents that pass the filter and have a vector.
   fusion(const search_plan& p, meaning_scale scale, const slot_set& with_vector);
 
   /// Returns the boosted score: in a semantic search the similarity, and in a hybrid one the weighted sum of

@@ -25,9 +25,9 @@ struct search_source {
 search_result merged_search(const search_request& request, std::span<search_source> sources,
                             workspace& space);
 
-/// Returns a function that tells whether any of these engines knows a word of the query, so that the others
-/// do not correct it as a typo. The function asks the engines when it is first called. The arguments must
-/// outlive it.
+/// Returns a function that tells whether any of these engines knows the word at a given byte offset of the
+/// query, so that the others do not correct it as a typo. The function asks the engines when it is first
+/// called. The arguments must outlive it.
 known_elsewhere known_in(std::span<const search_source> sources, workspace& space);
 
 } // namespace troupe::search

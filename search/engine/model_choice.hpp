@@ -13,6 +13,7 @@ inline const embedding_model& model_of(const collection* in, const embedding_mod
   return policy_in(in).model(of_cluster);
 }
 
+/// The model of a search. `model` is set even beside a refusal, so check `refusal` first.
 struct model_choice {
   const embedding_model* model = nullptr;    ///< points to the model of a collection or of the cluster
   std::optional<search_result> refusal = {}; ///< set if the search has to be refused
@@ -25,13 +26,14 @@ struct model_choice {
 /// Chooses the one model among the searched collections that fits the query: for a text, one that the nodes
 /// run; for a vector, one of that dimension; for search_request::like, `of_like`, which is the model of that
 /// key and otherwise null. Sets a refusal if different models fit, or none fits `like`. If no model fits
-/// another query, it returns one anyway, so that the search fails with the usual message. Precondition:
-/// `searched` is not empty.
+/// another query, it returns one anyway, so that the search fails with the usual message. Without a refusal,
+/// it sets the warning if the model of some collection does not fit. Collections without vectors do not
+/// count. Precondition: `searched` is not empty.
 model_choice choose_model(const search_request& request, std::span<const collection* const> searched,
                           const embedding_model& of_cluster, const embedding_model* of_like);
 
-/// Sets search_source::no_vectors in the sources whose model is not the chosen one. Precondition: some source
-/// has the chosen model.
+/// Sets search_source::no_vectors in the sources whose model is not the chosen one. Does nothing if the first
+/// source with the chosen model has no vector index. Precondition: some source has the chosen model.
 void hide_other_vectors(std::span<search_source> sources, const embedding_model& chosen,
                         const embedding_model& of_cluster);
 

@@ -46,7 +46,8 @@ private:
   };
 
   /// Returns how many bytes from the beginning of the text are embedded. Once enough has been split, that is
-  /// an estimate, which may exceed the size of the text.
+  /// an estimate, which may exceed the size of the text. Adds what it splits to `split_`. Precondition:
+  /// `models_` has the alias.
   std::size_t embedded_bytes(const std::string& alias, std::string_view text);
 
   const index_scope* scope_;

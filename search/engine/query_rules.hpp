@@ -25,7 +25,8 @@ public:
   /// empty query and `*` do not count as such.
   bool never_applies(std::size_t rule) const;
   /// Returns the keys of all rules that apply to the query. A rule applies if its terms equal those of the
-  /// query or, with query_rule::contains, occur in them in a row. None applies to mere punctuation.
+  /// query or, with query_rule::contains, occur in them in a row. None applies to mere punctuation. `words`
+  /// must have the settings of the constructor's analyzer. The keys point into the rules.
   effect effect_on(std::string_view query, analyzer& words) const;
 
 private:

@@ -14,7 +14,8 @@ namespace troupe::search {
 class search_context {
 public:
   /// `keys` are those that the caller may read; null allows all. `elsewhere` is null unless other engines
-  /// take part in the search.
+  /// take part in the search. For a caller who may not read all keys, it makes or updates a view in the
+  /// workspace, which may take long and reports to its pace.
   search_context(const engine_indexes& in, const search_request& asked, const key_ranges* keys,
                  workspace& used, const known_elsewhere* elsewhere = nullptr);
 

@@ -77,7 +77,8 @@ struct search_plan : search_context {
   planned_boosts boosts;
 
   /// Returns a request for the best `hits_max` matches of the query that pass the filter. It includes the
-  /// boosts only in a text search; hybrid scores are boosted after fusion.
+  /// boosts only in a text search; hybrid scores are boosted after fusion. It points into the plan.
+  /// Precondition: `query.tree` is set.
   text_request text_search(std::size_t hits_max) const {
     auto ask = matching_in_fields(*query.tree, filter.passing());
     ask.hits_max = hits_max;

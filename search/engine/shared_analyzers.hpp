@@ -10,7 +10,8 @@ namespace troupe::search {
 /// collections, so the engines of a language share one.
 class shared_analyzers {
 public:
-  /// Returns the analyzer of this language, and makes it if there is none. Errors as analyzer::make().
+  /// Returns the analyzer of this language, and makes it if there is none. It looks only for the language, so
+  /// the other settings are those of the first call for it. Fails as analyzer::make() does.
   result<std::shared_ptr<analyzer>> of(const analyzer_settings& settings) {
     if (const auto found = by_language_.find(settings.language); found != by_language_.end())
       return found->second;

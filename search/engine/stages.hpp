@@ -27,14 +27,16 @@ namespace troupe::search {
 template <class T>
 using or_refusal = boost::system::result<T, search_result>;
 
-/// Parses the request and evaluates its filter. Refuses every faulty request, except one whose query vector
-/// has the wrong size or invalid numbers, which rank() refuses.
+/// Parses the request and evaluates its filter. Refuses a request that has a mistake or needs an index that
+/// the engine lacks, but leaves it to rank() to refuse a query vector with the wrong size or invalid numbers.
+/// Precondition: check_search() accepts the request, apart from its limit.
 or_refusal<search_plan> prepare(search_context context);
 /// Finds, scores, orders and counts the hits of one engine, up to the end of the page. Reads no stored value.
 /// `scale` is made from all plans of the search. Refuses only a query vector that the vector index rejects.
 or_refusal<ranked_result> rank(const search_plan& p, const meaning_scale& scale);
-/// Builds the answer from the ranked hits, without the first `offset`: adds keys, values, highlights,
-/// explanations, groups and warnings. The hits may come from any of these plans.
+/// Builds the answer from the ranked hits. It skips the first `offset` of them, and adds keys, values,
+/// highlights, explanations, groups and warnings. The hits may come from any of these plans. Precondition:
+/// `plans` is not empty.
 search_result present(std::span<const search_plan> plans, ranked_result ranked, std::size_t offset);
 
 } // namespace troupe::search

@@ -30,6 +30,9 @@ struct query_context {
 /// outlive the object.
 class typed_query {
 public:
+  /// Interprets the query. Without search_request::typos no word is corrected, joined with its neighbours or
+  /// split as a compound. In a query of more than eight tokens none is joined, split as a compound or looked
+  /// for inside other words.
   typed_query(const search_request& request, const text_index& index, analyzer& words, const index_view& view,
               const query_context& context);
 
@@ -41,11 +44,11 @@ public:
   /// Returns those of words() that are enough for a partial match; see makes_partial_match().
   std::vector<query_node> content_words() const;
   /// Returns content_words() without the words and synonyms that most documents have, because those do not
-  /// tell documents apart.
+  /// tell documents apart. An unfinished word is not checked for that.
   std::vector<query_node> telling_words() const;
   /// Returns a node of type `whole`, which matches values in which a whole text equals the query. Its
-  /// children are the ways to read the query; with corrected words only if `with_corrections`. It has none if
-  /// the query has more than short_texts::words_max words.
+  /// children are the ways to read the query; only those whose words documents have, and with corrected words
+  /// only if `with_corrections`. It has none if the query has more than short_texts::words_max words.
   query_node whole_texts(bool with_corrections) const;
   /// Returns the words that were corrected, in the order of the text.
   const std::vector<mistyped_word>& mistyped() const { return mistyped_; }
@@ -84,7 +87,8 @@ private:
   /// Cuts a query of more than plain_words_max words down to the rarest ones. Words that no document has find
   /// nothing, and so are dropped first.
   void keep_rarest(plain_query& typed) const;
-  /// Replaces names that no document has, such as "report_2024.pdf", by their parts.
+  /// Replaces names that no document has, such as "report_2024.pdf", by their parts. Adds the parts to
+  /// `readings_`, and drops the words beyond plain_words_max.
   void split_names();
   /// Returns whether the word needs no correction: a readable document has it or, if it is unfinished, a word
   /// that begins with it; or it has alternatives, or has become a phrase or a group of synonyms.
@@ -108,8 +112,13 @@ private:
   query_node beginning_at(const query_node& place, std::string beginning) const;
   /// Returns the word as it was typed, cut to term_bytes_max bytes.
   std::string_view name_of(const word& w) const;
+  /// Returns the token as it was typed, whole.
   std::string_view name_of(const typed_token& one) const;
-  /// Returns the node that matches the word, its alternatives and, if it is unfinished, its completions.
+  /// Returns the node that matches the word. It is `w.node`, unless one of these wraps it, in this order. An
+  /// unfinished word also matches the completions of its spelling: by a `preferred` node that ranks the word
+  /// itself higher if `w.node` is a single word, and otherwise by an `any_of`. Alternatives (`w.joined`) are
+  /// added by an `any_of`. In every case the result gets `w.count` as its weight, gets `w.guessed`, and is
+  /// `unmarked` if it is a stop word and the query has other words.
   query_node node_of(const word& w) const;
   /// Adds to `out` the readings of the query that begin with `text` and go on at the token `next`, either as
   /// it was typed or by one of `readings_`. The numbers of texts and of steps are bounded.
@@ -122,24 +131,29 @@ private:
   /// OR libreoffice) AND (office OR libreoffice).
   void join_neighbours();
   /// Calls add_joined() for these tokens without spaces, unless they are unlikely to be one word, as "1 2"
-  /// is. `unfinished` says that the last of them may go on.
+  /// is, have nothing between them already, or are longer than term_bytes_max together. `unfinished` says
+  /// that the last of them may go on.
   void join(std::span<const typed_token> run, bool unfinished);
   /// Joins groups of digits, so that "7041 2358" and "704.123.58" also find 70412358.
   void join_digits();
   /// Makes `spelling` an alternative for each token of the run, if a readable document has that word or, with
-  /// `unfinished`, one that begins with it.
+  /// `unfinished`, one that begins with it. Adds it to `readings_` too. Does nothing if its stem is that of
+  /// the run's first token.
   void add_joined(std::span<const typed_token> run, const std::string& spelling, bool unfinished);
   /// Adds the node to word::joined of each word in the run, so that a match of the node counts for all of
   /// them.
   void add_alternative(std::span<const typed_token> run, const query_node& node);
   /// Lets the word also match phrases of its parts that documents have: "spiderman" finds "Spider-Man", as if
-  /// that were its synonym. So does "spiderm" while it is typed.
+  /// that were its synonym. So does "spiderm" while it is typed. Changes `w.node`, which the first phrase
+  /// replaces if no document has the word, and adds to `readings_`. Leaves an unknown name with several parts
+  /// to split_names(), and a likely swap of letters to correct().
   void split_compound(word& w);
   /// Adds to `out` the ways to split the rest of `spelling`, after `so_far`, into words that documents have.
-  /// `is_open` says that the last part may be unfinished.
+  /// `is_open` says that the last part may be unfinished. It gives up after a bounded number of steps, so
+  /// reset `split_steps_` for each word.
   void find_splits(std::string_view spelling, bool is_open, split& so_far, std::vector<split>& out) const;
-  /// Calls find_inside() for each run of tokens that was typed without a space, such as "234-x". Such a run
-  /// has to be in one piece in the document too.
+  /// Calls find_inside() for each run of tokens that single signs connect, such as "234-x". Such a run has to
+  /// be in one piece in the document too. Every other token is a run by itself.
   void find_inside_words();
   /// Returns other spellings of `part` to look for inside words. For example, an English stem has i for a
   /// final y, so neither "berry" nor the stem of "berries" is inside both words.
@@ -150,17 +164,21 @@ private:
 
   // typed_corrections.cpp
   /// Adds alternatives for an unfinished word that begins no word of a document, by completing it from the
-  /// language's word list and the synonyms. So "runni" finds "run", as "running" does.
+  /// language's word list and the synonyms. So "runni" finds "run", as "running" does. Does nothing for fewer
+  /// than three bytes.
   void complete_unknown(word& w);
-  /// Returns the spellings with two adjacent letters swapped that are a word of a document or, if the word is
-  /// unfinished, begin one.
+  /// Returns the spellings with two adjacent ASCII letters swapped that are a word of a document or, if the
+  /// word is unfinished, begin one.
   std::vector<std::string> known_swaps(const word& w) const;
   /// Returns whether a document has `meant` next to a word that was typed next to `w`, as "Harry Potter" has
-  /// for "carry potter". That both are somewhere in a document would be no evidence.
+  /// for "carry potter". Stop words between them in the query are passed over. That both are somewhere in a
+  /// document would be no evidence.
   bool is_confirmed(const word& w, std::string_view meant) const;
   /// Replaces a word that no document has by those that were probably meant, and adds it to mistyped().
-  /// Leaves alone stop words, words that another searched index has, and all words after four corrections. A
-  /// correct word of the language is replaced only by a variant spelling, or if is_confirmed().
+  /// Leaves alone stop words, words that another searched index has, words that resemble none, and all words
+  /// after four corrections or 64 attempts. A correct word of the language is replaced only by a variant
+  /// spelling, or if is_confirmed(). A corrected word is `guessed` and no longer `unfinished`, and its
+  /// corrections are added to `readings_`.
   void correct(word& w);
 
   const search_request& request_;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds the values of one engine whose vectors are nearest to the query vector. All of them are readable.
+// Finds the values of one engine whose vectors are nearest to the query vector.
 
 #include "search/engine/search_plan.hpp"
 
@@ -48,12 +48,13 @@ std::size_t walk_depth(const search_plan& p, std::size_t depth);
 /// vectors. `estimates` allows approximate scores; see search_effort.
 result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t depth, const doc_set* among,
                                               bool estimates = false);
-/// Returns the relevant_depth nearest values, whose similarities decide what is relevant. They need not pass
-/// the filter, except with search_request::relevant_after_filter.
+/// Returns the relevant_depth nearest of allowed_documents(), whose similarities decide what is relevant.
+/// They need not pass the filter, except with search_request::relevant_after_filter.
 result<std::vector<vector_hit>> relevant_range(const search_plan& p);
-/// Finds the nearest values that pass the filter, and with a floor also the set of those that reach it. With
-/// a floor, given or derived, it ignores `depth` and `estimates`, because what is counted must not depend on
-/// the page.
+/// Finds the `depth` nearest readable values that pass the filter, and with a floor also the set of those
+/// that reach it. With a floor, given or derived, it ignores `depth` and `estimates`, because what is counted
+/// must not depend on the page. A floor by wants_relevant() leaves as `hits` only those of relevant_range()
+/// that pass the filter, which may be none although there are candidates.
 result<nearest_values> find_nearest(const search_plan& p, std::size_t depth, bool estimates);
 
 } // namespace troupe::search

@@ -18,11 +18,11 @@ std::vector<std::string> filter_mistakes(const search_plan& p);
 /// `red|blue` or `Spi*`, or that has an unclosed quotation mark. Returns an empty text for other strings.
 std::string_view advice_for_string(std::string_view text);
 /// Warns of comparisons in the filter or the query that spell a value differently from the data of all these
-/// engines; see misspelt_comparisons().
+/// engines; see misspelt_comparisons(). Precondition: `plans` is not empty.
 std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing);
 /// Warns where the hits are not those that the words suggest: partial matches are sorted among complete ones,
 /// some matches lack a stop word, or only a filter would find what was typed. Also warns of a filter that
-/// finds nothing because of leading zeros.
+/// finds nothing because of leading zeros. Precondition: `plans` is not empty.
 std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool found_nothing);
 /// Returns warnings where the settings of the plan's collection defeat the search, such as a field whose
 /// words are not searched, or invalid points. Each names the collection, and is reported even if only one
@@ -30,7 +30,7 @@ std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool
 /// `found_nothing` adds warnings about fields that no value has. Any warning refuses a change by filter.
 std::vector<std::string> collection_warnings(const search_plan& p, bool found_nothing);
 /// Returns warnings for the status of a collection, about the settings that do not work on its readable
-/// values. A null `readable` allows all keys.
+/// values. A null `readable` allows all keys. Returns none outside of collections, and without a text index.
 std::vector<std::string> setting_warnings(const engine_indexes& index, const key_ranges* readable);
 
 } // namespace troupe::search

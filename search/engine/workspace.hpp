@@ -12,11 +12,13 @@
 
 namespace troupe::search {
 
-/// Serves one search at a time, in any number of engines. What it has cached never changes a result.
+/// Serves one search at a time, in any number of engines. What it has cached never changes a result,
+/// except as marked_query says.
 class workspace {
 public:
-  /// The parsed `query` that add_highlights() marks, kept from one hit of a page to the next. The other
-  /// members are what it was made from.
+  /// The parsed `query` that add_highlights() marks, kept from one call to the next, also across searches. It
+  /// is reused while the other members are the same. They do not cover search_request::fields, the time or
+  /// the documents in the index, although its corrections and alternatives may depend on these.
   struct marked_query {
     std::string text;
     search_syntax syntax;
@@ -31,7 +33,8 @@ public:
              a.as_you_type == b.as_you_type;
     }
   };
-  /// What is cached for one text index. The caches catch up with its changes when they are used.
+  /// What is cached for one text index. The caches, except `last_marked`, catch up with its changes when they
+  /// are used.
   struct caches {
     analyzer* words = nullptr;
     posting_caches postings;
@@ -52,11 +55,13 @@ public:
   /// Returns the scratch space for searches in a vector graph.
   graph_walk& walk() { return walk_; }
   /// Returns the caches for `owner`, which is an engine_indexes::cache_owner, and makes them on first use.
-  /// They are valid as long as the owner lives. Precondition: analyzer::make() accepts the settings.
+  /// Later calls ignore `settings`. The reference is valid until the next trim(). Precondition:
+  /// analyzer::make() accepts the settings.
   caches& caches_of(const std::shared_ptr<const void>& owner, const analyzer_settings& settings);
 
   /// Frees the caches whose owner is gone, and everything if more than `bytes_max` would stay. Returns the
-  /// bytes that stay. Its time grows with the number of engines that were searched.
+  /// bytes that stay. Its time grows with the number of engines that were searched. Call it only between
+  /// searches.
   std::uint64_t trim(std::uint64_t bytes_max);
 
 private:

@@ -50,6 +50,23 @@ TEST(catalog, a_collection_is_steady_while_others_are_changed_and_rebuilt) {
   EXPECT_FALSE(are_steady(s.index, part_set::all(), next));
 }
 
+TEST(catalog, a_phrase_counts_by_the_weight_of_its_field) {
+  store s;
+  s.put("1", R"({"title":"an old blue hat","body":"a new red shoe"})");
+  s.put("2", R"({"title":"a new red shoe","body":"an old blue hat"})");
+  search_request asked;
+  // The second finds "red shoe" as a compound, while it is being typed.
+  for (const auto* query : {"\"red shoe\"", "redsh"}) {
+    asked.query = query;
+    asked.as_you_type = asked.query == "redsh";
+    asked.syntax = asked.as_you_type ? search_syntax::plain : search_syntax::query;
+    asked.fields = {"title^5", "body"};
+    EXPECT_EQ(keys_of(search_in(s.index, asked)), (keys{"2", "1"})) << query;
+    asked.fields = {"title", "body^5"};
+    EXPECT_EQ(keys_of(search_in(s.index, asked)), (keys{"1", "2"})) << query;
+  }
+}
+
 TEST(catalog, fields_weights_language_synonyms_and_tie_break_are_those_of_the_collection) {
   store s;
   collection_settings shop{.prefix = "shop/", .fields = {"title^9", "body"}, .language = "german"};

@@ -21,12 +21,6 @@ void join(found_match& into, const found_match& more) {
         std::min<std::uint32_t>(into.frequency + more.frequency, found_frequency_max) & found_frequency_max;
 }
 
-/// In frequency_unit.
-std::uint32_t as_frequency(double occurrences) {
-  return static_cast<std::uint32_t>(
-      std::min(std::ceil(occurrences * frequency_unit), static_cast<double>(found_frequency_max)));
-}
-
 double occurrences_in(posting_cursor& at, const field_choice& fields) {
   if (fields.everywhere()) return at.count();
   double n = 0;
@@ -84,6 +78,19 @@ bool narrow_starts(phrase_term& t, const field_choice& fields, const pace& pacin
   return true;
 }
 
+/// Returns the occurrences of a phrase that begins at these places, each weighted by its field. `t` is one of
+/// its terms, and stands at the document.
+double weighted_occurrences(phrase_term& t, const field_choice& fields, const pace& pacing,
+                            std::span<const place_t> starts) {
+  if (fields.everywhere()) return static_cast<double>(starts.size());
+  pacing.spend(8 * std::size_t{t.at.count()});
+  double sum = 0;
+  each_place(t.at.places(), t.at.count(), [&](place_t p, field_number f) {
+    if (std::ranges::binary_search(starts, p - t.offsets.front())) sum += fields.weight(f);
+  });
+  return sum;
+}
+
 /// Advances all cursors to the first slot at or after target that contains every term.
 slot_t align(std::span<phrase_term> terms, slot_t target) {
   for (std::size_t standing = 0; standing < terms.size();) {
@@ -124,13 +131,19 @@ std::vector<found_match> read_phrase(const index_view& view, const phrase_terms&
       t.at.seek(s);
       return t.at.slot() == s && narrow_starts(t, fields, view.pacing(), &t == &parts.front(), starts);
     });
-    if (occurs)
-      found.push_back({s, as_frequency(static_cast<double>(starts.size())) & found_frequency_max, 0});
+    if (!occurs) continue;
+    const auto occurrences = weighted_occurrences(parts.front(), fields, view.pacing(), starts);
+    found.push_back({s, as_frequency(occurrences) & found_frequency_max, 0});
   }
   return found;
 }
 
 } // namespace
+
+std::uint32_t as_frequency(double occurrences) {
+  return static_cast<std::uint32_t>(
+      std::min(std::ceil(occurrences * frequency_unit), static_cast<double>(found_frequency_max)));
+}
 
 field_choice::field_choice(std::vector<weighted> fields, double heaviest)
     : everywhere_(false), heaviest_(heaviest), fields_(std::move(fields)) {

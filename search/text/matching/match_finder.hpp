@@ -70,6 +70,9 @@ std::vector<std::string_view> beginnings_near(const index_view& view, std::strin
 std::vector<found_match> find_any(const index_view& view, std::span<const expansion> terms,
                                   const field_choice& fields);
 
+/// Converts weighted occurrences to found_match::frequency: rounded up, and at most found_frequency_max.
+std::uint32_t as_frequency(double occurrences);
+
 /// Documents in which the terms occur at these relative positions within one text part. `positions` ascend,
 /// one for each term.
 std::vector<found_match> find_phrase(const index_view& view, std::span<const std::string> terms,

@@ -16,6 +16,7 @@ constexpr std::size_t few_phrase_starts = 128;
 struct phrase_start {
   slot_t slot;
   place_t place;
+  field_number field; ///< of the text part that has this place
 
   friend auto operator<=>(const phrase_start&,
                           const phrase_start&) = default; // NOLINT(modernize-use-nullptr)
@@ -59,7 +60,7 @@ std::vector<phrase_start> starts_with_terms(const index_view& view, std::span<co
       }
       each_place(at.places(), at.count(), [&](place_t place, field_number f) {
         view.pacing().spend(20);
-        const phrase_start start{at.slot(), place - offset};
+        const phrase_start start{at.slot(), place - offset, f};
         if (!view.hides(start.slot) && (place & UINT32_MAX) >= offset && fields.has(f) &&
             (among == nullptr || std::binary_search(among->begin(), among->end(), start)))
           found.push_back(start);
@@ -169,7 +170,7 @@ std::vector<found_match> find_phrase(const index_view& view, const query_node& p
   std::vector<found_match> found;
   for (const auto& start : *starts) {
     if (found.empty() || found.back().slot != start.slot) found.push_back({start.slot, 0, 0});
-    const auto sum = found.back().frequency + static_cast<std::uint32_t>(frequency_unit);
+    const auto sum = found.back().frequency + as_frequency(fields.weight(start.field));
     found.back().frequency = std::min(sum, found_frequency_max) & found_frequency_max;
   }
   return with_fitting_word(view, phrase.parts.front(), std::move(found));

@@ -21,7 +21,7 @@ void look_up_part(const index_view& view, query_node& part);
 
 /// Returns the documents that have the phrase in these fields, in slot order. They may include documents that
 /// the view hides. Takes any node of type `phrase`; one without parts is passed to the overload for plain
-/// terms. Occurrences are weighted by their fields only if the node has exactly one part.
+/// terms.
 std::vector<found_match> find_phrase(const index_view& view, const query_node& phrase,
                                      const field_choice& fields);
 

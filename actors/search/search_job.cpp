@@ -60,6 +60,7 @@ std::vector<search_hit> shown(const search_job& job, search::workspace& space, s
   request.filter.clear();
   request.keys.reset();
   const bool adds_highlights = request.paged && request.highlights;
+  if (adds_highlights) space.begin_page();
   if (adds_highlights && request.like)
     if (auto vector = vector_like(*job.index, *request.like, &job.readable))
       request.vector = *std::move(vector);

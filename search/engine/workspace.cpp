@@ -15,6 +15,11 @@ workspace::caches& workspace::caches_of(const std::shared_ptr<const void>& owner
   return made;
 }
 
+void workspace::begin_page() {
+  for (auto& one : caches_)
+    one.second.last_marked.reset();
+}
+
 std::uint64_t workspace::trim(std::uint64_t bytes_max) {
   std::erase_if(caches_, [](const auto& one) { return one.first.expired(); });
   std::uint64_t bytes = walk_.memory_bytes();

@@ -12,13 +12,11 @@
 
 namespace troupe::search {
 
-/// Serves one search at a time, in any number of engines. What it has cached never changes a result,
-/// except as marked_query says.
+/// Serves one search at a time, in any number of engines. What it has cached never changes a result.
 class workspace {
 public:
-  /// The parsed `query` that add_highlights() marks, kept from one call to the next, also across searches. It
-  /// is reused while the other members are the same. They do not cover search_request::fields, the time or
-  /// the documents in the index, although its corrections and alternatives may depend on these.
+  /// The parsed `query` that add_highlights() marks, kept from one hit to the next until begin_page(). The
+  /// other members are what it was made from.
   struct marked_query {
     std::string text;
     search_syntax syntax;
@@ -33,8 +31,7 @@ public:
              a.as_you_type == b.as_you_type;
     }
   };
-  /// What is cached for one text index. The caches, except `last_marked`, catch up with its changes when they
-  /// are used.
+  /// What is cached for one text index. The caches catch up with its changes when they are used.
   struct caches {
     analyzer* words = nullptr;
     posting_caches postings;
@@ -58,6 +55,10 @@ public:
   /// Later calls ignore `settings`. The reference is valid until the next trim(). Precondition:
   /// analyzer::make() accepts the settings.
   caches& caches_of(const std::shared_ptr<const void>& owner, const analyzer_settings& settings);
+
+  /// Forgets the marked queries. Call it before add_highlights() gets the first hit of a page, because the
+  /// corrections of a query depend on the documents that the indexes have now.
+  void begin_page();
 
   /// Frees the caches whose owner is gone, and everything if more than `bytes_max` would stay. Returns the
   /// bytes that stay. Its time grows with the number of engines that were searched. Call it only between

@@ -416,6 +416,21 @@ TEST_F(indexer_test, the_first_page_names_what_was_corrected) {
   EXPECT_EQ(search(r).corrections, (std::vector<search_correction>{{"recieve", {"receive"}}}));
 }
 
+TEST_F(indexer_test, a_paged_search_highlights_a_word_that_an_earlier_search_had_to_correct) {
+  start();
+  apply(putting_text("a", "receive parcels"));
+  auto r = words("recieve");
+  r.paged = true;
+  EXPECT_EQ(keys_of(search(r)), keys{"a"});
+  apply(putting_text("b", "recieve letters"));
+  const auto paged = search(r);
+  r.paged = false;
+  const auto at_once = search(r);
+  EXPECT_EQ(keys_of(paged), keys{"b"});
+  EXPECT_FALSE(at_once.hits.at(0).highlights.empty());
+  EXPECT_EQ(paged.hits.at(0).highlights, at_once.hits.at(0).highlights);
+}
+
 TEST_F(indexer_test, an_answer_is_bounded_in_bytes) {
   indexer_options o;
   o.scope.value_bytes_max = 4u << 20;

@@ -83,6 +83,7 @@ std::optional<search_result> query_embedding::choose_model(running_search& s, st
   if (request.auto_similarity) {
     request.min_similarity = search::calibrated_floor(model);
     request.auto_similarity = !request.min_similarity;
+    if (request.min_similarity) s.calibrated.insert(number);
   }
   if (!needs_vector(request)) return std::nullopt;
   if (choice.refusal) return choice.refusal;

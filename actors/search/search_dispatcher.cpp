@@ -173,6 +173,11 @@ bool search_dispatcher::may_search(running_search& s) {
   // Its queries are embedded again, because the model may change.
   for (const auto& one : s.embedded_by)
     search_at(asked.request, one.first).vector.clear();
+  for (const auto number : s.calibrated) {
+    auto& one = search_at(asked.request, number);
+    one.min_similarity.reset();
+    one.auto_similarity = true;
+  }
   for (const auto& one : s.fallbacks)
     search_at(asked.request, one.first).mode = search_mode::hybrid;
   // The index was started over, or its collections have changed, while the search has waited.

@@ -22,6 +22,7 @@ struct running_search {
   std::map<std::size_t, embedding_model> embedded_by = {}; ///< the model chosen to embed its query
   std::map<std::size_t, std::string> fallbacks = {};       ///< why it goes by words alone
   std::set<std::size_t> placeholders = {}; ///< its vector is arbitrary, and must meet no other
+  std::set<std::size_t> calibrated = {};   ///< its `min_similarity=auto` was replaced by the model's floor
   index_progress waited_for = {}; ///< how far the index was for its keys when it left pending_searches
   /// The versions of the permissions and the collections at that moment, which decide what its keys are.
   std::pair<index_t, index_t> keys_chosen_by = {};

@@ -180,12 +180,12 @@ def test_requests_that_hang_do_not_keep_all_connections(start, endpoint):
 def test_an_expired_api_key_is_reported_and_a_new_one_needs_no_restart(start, endpoint, tmp_path):
     key = tmp_path / "key"
     key.write_text("first-key")
-    endpoint.decide = lambda request: None if "second" in request.headers["Authorization"] else Refusal(400, "stale key")
+    endpoint.decide = lambda request: None if "second" in request.headers["Authorization"] else Refusal(400, "stale")
     node = start(api_key_file=str(key))
     refused = search(node, "a")
     key.write_text("second-key")
     wait_until(lambda: search(node, "b").status == 200, 10, node.process.log)
-    assert refused.status == 503 and "stale key" in refused.json()["detail"] and "stale key" in node.process.log()
+    assert refused.status == 503 and "stale" in refused.json()["detail"] and "stale" in node.process.log()
     key.unlink()
     assert search(node, "c").status == 200
 

@@ -18,8 +18,8 @@ inline refusal refusal_for(const unreadable_value& why) {
   return {refusal_kind::not_ready, 1'000, "a value on this node's disk cannot be read; ask another node"};
 }
 
-/// Installs an exception handler in the actor: an unreadable_value that it does not catch ends the actor, and
-/// has the supervisor stop the node. Other exceptions get CAF's default handling.
+/// Installs an exception handler in the actor: an unreadable_value that escapes from a message handler ends
+/// the actor, and has the supervisor stop the node. Other exceptions get CAF's default handling.
 inline void stop_at_unreadable_value(caf::scheduled_actor& self, const supervisor_actor& supervisor) {
   static constexpr std::string_view advice = ". Replace this node; if no majority is left without it, "
                                              "`troupe recover` names the lost keys and saves the "

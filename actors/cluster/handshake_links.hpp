@@ -20,8 +20,8 @@ public:
   std::vector<std::string> replace(links_ready ready);
   void connected(const link_state& up) { connections_[up.address] = up; }
   void disconnected(const std::string& address) { connections_.erase(address); }
-  /// Asks the link manager for links to `addresses` and to the nodes of the cluster file, if these are not
-  /// the ones that it was last asked for. Does nothing until replace() has named a manager.
+  /// Asks the link manager for links to `addresses` and to the other nodes of the cluster file, in place of
+  /// the former request, unless that was the same. Does nothing until replace() has named a manager.
   void want(std::set<std::string> addresses);
 
   bool has_link_to(const std::string& address) const { return links_.contains(address); }

@@ -30,16 +30,17 @@ public:
   /// Forgets any former connection to that address, even if the link is up, and then tells the phase of the
   /// new one, if any.
   void handle(const link_state& l);
-  /// Gives the message to advise() and then to the phase, or joins a cluster if it says that this node was
-  /// added. Advice from another node (a refusal with the reason `accept`) is only logged. Drops all messages
-  /// while peer_checking::awaits_log().
+  /// Gives the message to advise() and then to the phase, which may stop the node. If it says that this node
+  /// was added, and node.id has no membership yet, the node joins that cluster instead. Advice from another
+  /// node (a refusal with the reason `accept`) is only logged. Drops all messages while
+  /// peer_checking::awaits_log().
   void handle(const handshake_received& r);
   /// Passes the answer to a ping on to peer_checking. Ignores it until the node is in a cluster.
   void handle(const link_answered& a);
-  /// Sets the time of the context, lets peer_checking act on it, and has the phase repeat its hellos every
-  /// raft::hello_period_ms.
+  /// Sets the time of the context, and has the phase repeat its hellos every raft::hello_period_ms. Stops the
+  /// node instead if it has been removed from the cluster: see peer_checking::tick().
   void handle(const tick& t);
-  // The Raft actor sends these two only after cluster_formed.
+  // These two go to peer_checking. Precondition: cluster_formed has been sent.
   void handle(const members_known& m);
   void handle(const log_lost& l);
 

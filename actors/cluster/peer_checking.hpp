@@ -14,13 +14,14 @@ public:
   peer_checking(identity_context& ctx, identity_file& file, handshake_links& links,
                 const start_advice& advice, bool awaits_log);
 
-  /// Begins with the membership in node.id, and greets the nodes that are connected already.
+  /// Begins with the membership in node.id, and greets the nodes that are connected already, unless
+  /// awaits_log().
   void start();
   /// Returns whether this is a read replica that greets nobody yet. It first has to know its last committed
   /// entry, which decides whether it may be erased. That ends with the first members_changed().
   bool awaits_log() const { return awaits_log_; }
 
-  /// Records a new connection, which leads to this process, and greets it unless awaits_log().
+  /// Records a new connection to the other node's incarnation `process`, and greets it unless awaits_log().
   void connected(const std::string& address, incarnation_t process);
   /// Forgets the connection, and tells the Raft actor if it has thereby lost a peer or a waiting node.
   void disconnected(const std::string& address);
@@ -33,14 +34,16 @@ public:
   /// Takes the memberships that the Raft actor has found in the log. Checks the connected nodes against them
   /// again, and asks for the links that they need.
   void members_changed(const raft::known_members& known);
-  /// Refuses this process of a member, whose disk has lost entries that it had acknowledged.
+  /// Refuses the incarnation `process` of the member `who`, whose disk has lost acknowledged entries. The
+  /// refusal stops that node.
   void lost_its_log(const node_id& who, incarnation_t process);
   void set_level(feature_level level) { peers_.set_level(level); }
 
-  /// Acts on the time of the context. Returns false if this node may not go on, and is being stopped.
+  /// Stops this node and returns false, once, raft::farewell_ms after it has learned of its removal.
+  /// Otherwise it advances the peer table to the time of the context, and returns true.
   [[nodiscard]] bool tick();
-  /// Greets the nodes that are not admitted again, and pings the processes that claim the same storage id.
-  /// Call it every raft::hello_period_ms.
+  /// Repeats the hello to each connected node that is not admitted, and pings the processes that claim the
+  /// same storage id. Call it every raft::hello_period_ms.
   void repeat_hellos();
   /// Asks for links to the listed nodes, and to those that the peer table wants.
   void want_links() { links_.want(peers_.wanted_addresses()); }
@@ -50,10 +53,10 @@ private:
   /// committed membership that is empty, or older than the one with which this node began, is replaced by the
   /// one in node.id; a newest one that is empty or older than the committed one, by that.
   void set_members(raft::known_members known);
-  /// Warns that another node refuses this one, and stops this node if own_identity_ decides so. A read
-  /// replica's refusal never stops it.
+  /// Warns that another node refuses this one, and stops this node if own_identity_ decides so. A refusal
+  /// from a read replica never stops it.
   void on_refused(const std::string& address, const raft::hello_refused& refused);
-  /// Stops the node, after recording a reason that has to outlast a restart.
+  /// Stops the node. A removal or a lost log is first recorded in node.id, so that it outlasts a restart.
   void stop(const raft::stop_reason& reason);
 
   /// Carries out the actions of the peer table, in their order.

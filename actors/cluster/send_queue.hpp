@@ -36,8 +36,8 @@ std::size_t estimated_size(const peer_message& m);
 /// passes as `in_flight` the bytes of all frames that it has sent and that are not acknowledged.
 class send_queue {
 public:
-  /// `bytes_max` bounds the bytes that wait and those in flight together. `messages_max` bounds the number of
-  /// messages that wait.
+  /// A message is queued only if the bytes that wait and those in flight stay within `bytes_max` together,
+  /// and at most `messages_max` messages wait. Neither limit holds back a message that need not wait.
   send_queue(std::size_t bytes_max, std::size_t messages_max)
       : bytes_max_(bytes_max), messages_max_(messages_max) {}
 
@@ -87,8 +87,9 @@ private:
     std::uint64_t last_frame = 0;
   };
 
-  /// Returns what the message carries; its kind is `other` for forwarded proposals and for large messages.
-  /// Returns nothing for any other message, which overtakes the queue.
+  /// Returns what the message carries; its kind is `other` unless it is an append or a snapshot chunk.
+  /// Returns nothing for a message that overtakes the queue: one of at most 16 KiB that is neither of these,
+  /// nor forwarded proposals.
   static std::optional<extent> extent_of(const peer_message& m);
   /// If `m` shows that this node has entered a new term, drops the waiting appends and snapshot chunks of
   /// earlier terms. Proposals are never dropped: nobody would repeat them.
@@ -100,8 +101,9 @@ private:
   /// messages that `m` supersedes. Returns false if `m` is not to be sent, because it is a snapshot chunk
   /// that already waits or is in transit. An append that loses all its entries is still sent, as a heartbeat.
   bool leave_out_repeated(peer_message& m);
-  /// Returns whether a message must be queued: if others wait, or if it would fill more than half of the
-  /// window. An append without entries waits only behind other appends, and not if its previous_index is 0.
+  /// Returns whether a message must be queued: if others wait, or if its `size` and `in_flight` together
+  /// exceed half of the window. An append without entries waits only behind other appends, and not if its
+  /// previous_index is 0.
   bool has_to_wait(const extent& e, std::size_t size, std::size_t in_flight) const;
   /// Moves `next` to the end of the queue; a heartbeat replaces an equal one that waits there. Returns false,
   /// and leaves `next` unchanged, if the queue has no room.

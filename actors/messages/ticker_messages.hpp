@@ -7,7 +7,7 @@
 
 namespace troupe {
 
-/// Asks the ticker to send `receiver` its next tick after its shorter period (ticked::soon_every). It holds
+/// Asks the ticker to send `receiver` its next tick within the shorter period (ticked::soon_every). It holds
 /// for one tick. An actor sends it while it has work with deadlines.
 struct tick_soon {
   caf::actor_addr receiver;

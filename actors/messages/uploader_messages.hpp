@@ -13,8 +13,8 @@ namespace troupe {
 struct stop_uploading {};
 /// The uploader sends this to itself, to go on with its work after the messages that have arrived meanwhile.
 struct upload_step {};
-/// Tells the Raft actor that the node stops, and takes no more requests. The Raft actor then gives the
-/// uploader its last order, after which that ends.
+/// Tells the Raft actor that the node is stopping and has ceased to take requests. The Raft actor then sends
+/// the last order, which ends the uploader.
 struct end_backup {};
 
 /// Reports the state of the backup to the Raft actor: in answer to an order, when a full backup has been

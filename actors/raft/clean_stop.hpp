@@ -15,8 +15,8 @@ class clean_stop {
 public:
   explicit clean_stop(raft_context& ctx) : ctx_(ctx) {}
 
-  /// Begins the stop: proposes a checkpoint if a key has a TTL of its own, and transfers the leadership if
-  /// this node leads. Sends ready_to_stop when both are done, or at once if there is nothing to wait for. The
+  /// Begins the stop: calls propose_checkpoint(), and transfers the leadership if this node leads and another
+  /// can take over. Sends ready_to_stop when both are done, or at once if there is nothing to wait for. The
   /// supervisor limits the wait.
   void begin();
   /// Sends ready_to_stop, once, if the stop has begun and nothing is left to wait for. Call it after the

@@ -29,7 +29,7 @@ public:
   /// unknown_entry(). Precondition: has_work(), and the last notice has been taken.
   bool apply_some();
   /// Applies the next entry, however long that takes. If only a later version can apply it, it sets
-  /// unknown_entry() instead. Precondition: has_work().
+  /// unknown_entry() instead. Precondition: has_work(), and the last notice has been taken.
   void apply_long_entry();
   /// Returns the notice for the Raft actor of what was applied since the last call, or nothing if no entry
   /// was.
@@ -46,8 +46,8 @@ private:
   /// installed snapshot covers is only removed. Returns false if the entry stays, because it needs more work
   /// than `step` has left, or a later version; the latter sets unknown_entry_.
   bool apply_next(storage::work_budget& step);
-  /// Puts the leases that have changed into the notice, and all leases too after a start or an installed
-  /// snapshot.
+  /// Drains the machine's lease changes into the notice, overwriting any that are there. The first call after
+  /// a start or an installed snapshot also lists all leases.
   void list_leases();
 
   const storage_options& options_;

@@ -12,7 +12,7 @@ public:
       : ctx_(ctx), kept_(kept), verified_(open.verified) {}
 
   /// Reads about so many further bytes of the newest snapshot, if there is one, and has it replaced if they
-  /// are damaged. An error that puts the disk in doubt stops the node, and any other is only logged.
+  /// are damaged or the file is missing. An `io_error` stops the node, and any other error is only logged.
   void verify_next(std::size_t bytes);
 
 private:

@@ -12,8 +12,9 @@ public:
 
   /// Writes a chunk of the leader's snapshot, and answers the Raft actor with chunk_stored. Offset 0 begins a
   /// new file, and discards an unfinished one. The last chunk begins the installation instead, which ends
-  /// with snapshot_received. A chunk that cannot be stored, or belongs to no begun file, goes to reject().
-  /// Precondition: no snapshot is being installed. The consensus core sends no chunk meanwhile.
+  /// with snapshot_received. A chunk that cannot be stored, or belongs to no begun file, goes to reject(),
+  /// which may stop the node. Precondition: no snapshot is being installed. The consensus core sends no chunk
+  /// meanwhile.
   void store(const raft::incoming_chunk& chunk);
 
   // The answers of the storage actor.
@@ -35,8 +36,8 @@ private:
 
   /// Finishes the file after its last chunk, loads it, and hands the state over. If two states do not fit
   /// into memory, it only asks the storage actor to release its own and the indexer to give up its memory,
-  /// and state_was_released() goes on. Rejects the snapshot if it cannot be loaded, or the disk has no space
-  /// for its values.
+  /// and state_was_released() goes on. Calls reject() if the file cannot be finished or loaded, or the disk
+  /// has no space for its values.
   void install(const raft::incoming_chunk& last);
   /// Sends the loaded state to the storage actor, whose answer leads to state_was_installed().
   void hand_to_storage(storage::snapshot_info file, storage::state_machine loaded);

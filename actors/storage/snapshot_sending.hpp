@@ -13,12 +13,14 @@ public:
 
   /// Reads a part of a snapshot for a follower, and sends it to the Raft actor as a snapshot_piece. If the
   /// snapshot that was asked for is neither open nor the newest, the piece is the beginning of the newest.
-  /// The piece is not `ok` if no snapshot can be opened. If the read fails, no piece is sent, and
-  /// kept_snapshots::read_failed() gets the error.
+  /// The piece is not `ok` if no snapshot can be opened. If the read fails, no piece is sent. Errors of
+  /// opening and reading go to kept_snapshots::read_failed(), which stops the node unless the file is damaged
+  /// or missing.
   void send_piece(const raft::snapshot_request& asked);
   /// Answers a client with the next part of its backup; offset 0 begins with the newest snapshot. Refuses it
-  /// if the file is damaged or a value on disk cannot be read. A backup that begins while the newest snapshot
-  /// is damaged gets an empty part, so that the client asks again. Any other error stops the node.
+  /// if there is no snapshot, too many backups are open, its file is damaged or no longer open, or a value on
+  /// disk cannot be read. A backup that begins while the newest snapshot is damaged gets an empty part, so
+  /// that the client asks again. Any other error stops the node.
   void read_backup(const backup_read& asked);
   /// Closes the snapshots before the newest if no follower has asked for a piece for a minute, so that their
   /// values can be erased. Call it with each background check: it counts twelve calls as a minute.

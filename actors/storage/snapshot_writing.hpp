@@ -18,13 +18,13 @@ public:
 
   // The answers of the storage actor.
   /// Begins the file, and asks for the first chunk. If nothing was applied since the newest snapshot, and
-  /// that is of the wanted kind, it reports that one instead. Gives up if no read view was free. An error of
-  /// the disk goes to write_failed(). Precondition: begin() has asked for this view, and the snapshot has not
-  /// been given up.
+  /// that is sparse or full as the trigger asks, it reports that one instead. Gives up if no read view was
+  /// free. An error of the disk goes to write_failed(), which may stop the node. Precondition: begin() has
+  /// asked for this view, and the snapshot has not been given up.
   void view_opened(const read_view_opened& opened);
   /// Appends the chunk, which it moves from, and then asks for the next one or finishes the file. Gives up if
-  /// the read view has expired. An error of the disk goes to write_failed(). Ignores the chunk if no snapshot
-  /// is being written.
+  /// the read view has expired. An error of the disk, also an unreadable value in a full snapshot, goes to
+  /// write_failed(), which may stop the node. Ignores the chunk if no snapshot is being written.
   void chunk_arrived(read_view_chunk& chunk);
   /// Gives up the present snapshot, if any, because a request to the storage actor has failed or timed out.
   void storage_failed(const std::string& why);

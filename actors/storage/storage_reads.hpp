@@ -1,8 +1,8 @@
 #pragma once
 
 // The reads of the storage actor, from their arrival to their answer. A read of one key at the newest
-// revision is answered as soon as its index is applied. Ranges and read-only transactions go in steps and
-// take turns, so that neither writes nor short reads wait for a long one.
+// revision runs as soon as its index is applied. Ranges and read-only transactions go in steps and take
+// turns, so that neither writes nor short reads wait for a long one.
 
 #include "actors/answer_collector.hpp"
 #include "actors/refusal_audit.hpp"
@@ -41,7 +41,7 @@ public:
   /// until the work of the turn is used up.
   void step();
   /// Refuses the reads whose timeout has passed, even if they have begun, and forgets abandoned paged reads.
-  /// Call it with each tick.
+  /// Call it with each tick; `now_ms` is the node's steady clock, not log time.
   void time_passed(std::int64_t now_ms);
 
   /// Discards the progress of the reads that have begun, and queues them again. Call it when the state is

@@ -10,7 +10,8 @@ namespace troupe {
 
 /// The storage actor's handle of one value reader.
 struct value_reader {
-  /// Reads are refused as overloaded while more than this many wait for every reader.
+  /// A read that needs a value from disk is refused as overloaded if even the least busy reader has a
+  /// waiting() above this.
   static constexpr long waiting_max = 1'024;
 
   value_reader_actor actor;
@@ -28,8 +29,9 @@ bool all_values(query_result& found, Test test) {
          std::ranges::all_of(found.vectors, test, &item_vectors::vectors);
 }
 
-/// Loads the values in the result of a write on the calling thread. An applied write cannot be refused, so
-/// its results are truncated if they do not fit the memory limit, or cannot be read.
+/// Loads the values in the result of a write on the calling thread. An applied write cannot be refused, so if
+/// the values do not fit the memory limit, or cannot be read, all its results are dropped, and it gets
+/// `truncated` and a warning.
 void load_values_of_write(node_memory& memory, command_result& applied);
 
 /// Loads the values of each cold_read, and sends the answer to its sink. Sends a refusal instead if they do

@@ -40,13 +40,14 @@ public:
   lease_renewals(raft_context& ctx, client_reads& reads, lease_counter counter)
       : ctx_(ctx), reads_(reads), counter_(std::move(counter)) {}
 
-  /// Takes a client's renewal and submits it; `caller` is later answered with those of the leases that exist.
-  /// Refuses it at once if it names no lease, the feature level has no leases, or too many renewals wait.
-  /// Precondition: the request's caller is authorised by this node's access table.
+  /// Takes a client's renewal and submits it; `caller` is later answered with those of the leases that exist
+  /// and that it may use. Refuses it at once if it names no lease, the feature level has no leases, or too
+  /// many renewals wait. Precondition: the request's caller is authorised by this node's access table.
   void accept(const request& r, const renew_leases_request& what, const answer_sink_actor& caller);
   /// Counts a follower's renewal, and sends it a renewal_counted once a majority has confirmed the
-  /// leadership. If the caller has other permissions here than at the follower, it counts nothing and says so
-  /// in that answer. Ignores the renewal unless this node leads.
+  /// leadership. From levels::checked_renewals on, if the caller is not authorised here or its
+  /// access_rights::leases_of() differs from the follower's, it counts nothing and answers at once with
+  /// `rights_differ`. Ignores the renewal unless this node leads.
   void accept_forwarded(const node_id& from, const forward_renewal& f);
   /// Goes on with the renewal that the leader has counted. If the leader has found other permissions, the
   /// renewal is submitted again once this node's access table is as new. Ignores answers for another
@@ -96,9 +97,9 @@ private:
   /// afterwards: it is refused if its caller is not authorised, and renumbered if the permissions have
   /// changed.
   void submit(waiter& w);
-  /// Restarts the time of the leases on this leader, and has a majority confirm the leadership. Then calls
-  /// `done` with a log index: the leases that exist after that entry are renewed. Calls it with nothing if
-  /// the confirmation fails.
+  /// Restarts the time of the leases on this leader (with `of` as in lease_counter), and has a majority
+  /// confirm the leadership. Then calls `done` with a log index: the leases that exist after that entry are
+  /// renewed. Calls it with nothing if the confirmation fails.
   void count(const std::vector<lease_id>& leases, user_id of,
              std::function<void(std::optional<index_t>)> done);
   /// Records the outcome of counting the renewal with this number, and tries to answer it. Without an `index`

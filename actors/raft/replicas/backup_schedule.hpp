@@ -33,16 +33,18 @@ public:
   }
   /// Updates the status from the uploader's report, and tells the snapshot schedule how much of the log the
   /// archive still needs. If that answers the order, it ends the round, plans a snapshot if a full backup is
-  /// wanted, and answers the flushes whose outcome is known. Ignores the report unless this node leads in its
-  /// term.
+  /// wanted, and answers the flushes whose outcome is known. Ignores the report unless this node runs rounds
+  /// in the report's term.
   void uploader_reported(const upload_progress& progress);
-  /// Takes over the status that the leader reports, and how much of the log the archive still needs. From a
-  /// follower's report, a leader takes the status only if it has no target itself. Notes it as a problem if
-  /// the sender has another target or key. A follower ignores the reports of other followers.
+  /// Takes over how much of the log the archive still needs from the leader's report, and also the status
+  /// unless this node has a different target. From a follower's report, a leader takes the status only if it
+  /// has no target itself. A node with a target notes it as a problem if the sender has another target or
+  /// key. A follower ignores the reports of other followers.
   void peer_reported(const node_id& from, const backup_progress& progress);
-  /// Forwards waiting flushes. On the leader, it also moves the round on as far as it can, or begins one when
-  /// log_every_ms have passed, a new snapshot exists, or a flush waits. It notes an upload that takes longer
-  /// than upload_ms_max as a problem. Call it several times a second.
+  /// Forwards waiting flushes. While this node runs rounds (see leader_changed()), it also requests the
+  /// snapshot for a full backup, and moves the round on as far as it can, or begins one when log_every_ms
+  /// have passed, a new snapshot exists, or a flush waits. It notes an upload that takes longer than
+  /// upload_ms_max as a problem. Call it several times a second.
   void advance();
   /// Sends the status to all peers if this node leads. A follower sends its own to the leader only if it
   /// hears none from there, or if their settings differ. Does nothing without a target. Call it about once a
@@ -52,8 +54,9 @@ public:
   /// Prepares the last upload; a leader has its leadership confirmed once more, to date that upload. Call it
   /// when the node begins to stop, before the leadership is transferred.
   void stopping();
-  /// Sends the uploader its last order, after which that ends. If this node has led during the stop, it first
-  /// waits until all that is committed is applied, and has that uploaded, which needs no quorum.
+  /// Sends the last order, which ends the uploader. If this node has run rounds during the stop, the order
+  /// waits until all that is committed is applied. The upload needs no quorum; send_last_order() says what it
+  /// covers.
   void end();
   /// Sends the last order if end() has waited for entries that are applied now.
   void applied() {
@@ -61,8 +64,9 @@ public:
   }
 
   backup_flushes& flushes() { return flushes_; }
-  /// Returns the state of the backup as this node knows it, with any mismatch of the nodes' settings as a
-  /// problem. Returns nothing if this node has no target, and no peer has recently reported one.
+  /// Returns the state of the backup as this node knows it, with any mismatch of the nodes' settings, or a
+  /// leader that reports no backup, as a problem. Returns nothing if this node has no target, and no peer has
+  /// recently reported one.
   std::optional<backup_status> status() const;
 
 private:

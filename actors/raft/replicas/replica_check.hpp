@@ -29,14 +29,15 @@ public:
   /// order. If the order begins a new comparison, that will answer all waiting requests. Ignores orders of
   /// earlier terms.
   void ordered(const node_id& leader, const hash_order& order);
-  /// Gives this node's hash to the leader that has ordered it. Ignores it if the order has been replaced.
+  /// Gives this node's hash to the leader that has ordered it. Ignores it unless the newest order is for the
+  /// same entry and still unanswered.
   void hashed(const state_hashed& own);
   void peer_hashed(const node_id& from, const hash_answer& answer) {
     if (leading_) leading_->answered(from, answer);
   }
-  /// Logs the result of a comparison, updates the state of each compared node, including this one, and
-  /// answers the requests that wait for it. A node returns to `agrees` only if it agrees together with a
-  /// majority of the voters; otherwise its state can only get worse.
+  /// Logs the result of a comparison, updates the state of each compared node, which may quarantine this one,
+  /// and answers the requests that wait for that result. A node returns to `agrees` only if it agrees
+  /// together with a majority of the voters; otherwise its state can only get worse.
   void finished(const comparison_done& done);
   /// Records the state that a member reports of itself. Takes over its time of the last comparison if this
   /// node knows of none.
@@ -54,9 +55,9 @@ public:
   /// requests whose timeout has passed, and asks the leader again for those without a comparison. Call it
   /// several times a second.
   void advance_and_refuse_overdue();
-  /// Begins the periodic comparison when it is due, and reports this node's state to its peers where needed.
-  /// A node that differed before its start asks for one comparison once it has caught up. Call it about once
-  /// a second.
+  /// Begins the periodic comparison when it is due, and reports this node's state to its peers: always while
+  /// it is not `agrees`, and otherwise a few times after a change or a new connection. A node that differed
+  /// before its start asks for one comparison once it has caught up. Call it about once a second.
   void maintain();
 
   /// Sets the time of the last comparison in `status`, and the replica state of each member that it lists.

@@ -13,9 +13,9 @@ namespace troupe {
 std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r);
 
 /// Returns a refusal for a change of a collection whose omitted prefix would move the collection away from
-/// the keys that it protects. It does not matter whether such keys exist, since a program may write one at
-/// any time. Returns nothing for any other request, and for a caller who may not change collections: that is
-/// denied when the entry is applied, and must not learn the prefix.
+/// keys whose text it keeps from an index or a model. It does not matter whether such keys exist, since a
+/// program may write one at any time. Returns nothing for any other request, and for a caller who may not
+/// change collections: that is denied when the entry is applied, and must not learn the prefix.
 std::optional<refusal> exposes_keys(const raft_context& ctx, const request& r);
 
 /// Returns the encoded command with the alias of a model replaced by that model from this node's

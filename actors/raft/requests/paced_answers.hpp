@@ -13,8 +13,8 @@ namespace troupe {
 
 class paced_answers {
 public:
-  /// A write is a bulk write if it gives or patches at least so many values, or its command has at least so
-  /// many bytes.
+  /// A write is a bulk write if it gives or patches at least bulk_operations values, or at least one in a
+  /// command of bulk_bytes or more.
   static constexpr std::size_t bulk_operations = 16;
   static constexpr std::size_t bulk_bytes = 64 << 10;
   /// The most answers that wait. Further ones are sent at once.

@@ -44,8 +44,8 @@ public:
   void judge();
 
   const memory_verdict& verdict() const { return verdict_; }
-  /// Returns the logical bytes that the state may have: the smallest quota of all voters, as given to
-  /// set_quota(). Before the first call of that, it is this node's own quota.
+  /// Returns the logical bytes that the state may have: the last argument of set_quota(), which memory_space
+  /// chooses. Before the first call of that, it is this node's own quota.
   std::uint64_t quota() const { return settings_.quota; }
   /// Returns whether the copies of a command of this size could take the process beyond its ceiling before
   /// the command is applied. Always false up to 64 KiB, and without a limit.

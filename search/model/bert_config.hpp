@@ -13,8 +13,8 @@
 
 namespace troupe::search {
 
-/// Returns the bytes of a file of the model's directory, which stay valid as long as the reader does.
-/// errc::not_found if there is no such file.
+/// Returns the bytes of the file at the path `name` within the model's directory. They must stay valid as
+/// long as this function exists. Returns errc::not_found if there is no such file.
 using model_reader = std::function<result<std::string_view>(const std::string& name)>;
 
 inline constexpr std::uint32_t bert_layers_max = 48;

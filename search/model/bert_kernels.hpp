@@ -64,7 +64,7 @@ struct dense_weights {
 /// Arguments of c = a * b + bias, or c += a * b + bias. The result for a row does not depend on other rows.
 struct dense_product {
   const std::int16_t* a = nullptr; ///< rows x depth, quantised
-  std::size_t a_stride = 0;
+  std::size_t a_stride = 0;        ///< numbers from the start of one row of `a` to the next
   const float* a_scales = nullptr; ///< of each row
   std::size_t rows = 0;
   const dense_weights* b = nullptr;
@@ -89,8 +89,8 @@ struct bert_kernel {
                     float epsilon) = nullptr;
   /// Applies the activation function GELU to each number, in place.
   void (*gelu)(float* row, std::size_t count) = nullptr;
-  /// Replaces the row with the numerators of the softmax of factor * row, and returns their sum.
-  /// Preconditions: `count` and `factor` are positive.
+  /// Replaces each x with exp(factor * (x - the row's maximum)), and returns the sum of the results, by which
+  /// the caller divides for the softmax. Preconditions: `count` and `factor` are positive.
   float (*exponentials)(float* row, std::size_t count, float factor) = nullptr;
 };
 

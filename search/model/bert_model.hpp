@@ -60,9 +60,10 @@ public:
   std::uint32_t dimension() const override { return data_->config.width; }
   /// Embeds a text as a document, without a time limit. It has the other errors of embed_all().
   result<passage_vectors> embed(std::string_view text) override;
-  /// Embeds the texts; short passages go through the network together. Of a query only the first passage is
-  /// embedded, and of a document the first limits::passages_max. Each text has a result of its own:
-  /// errc::invalid_argument if it has no tokens, errc::unavailable if the time was over before one of its
+  /// Embeds the texts as queries if `terms.role` is `query`, and otherwise as documents, each passage with
+  /// the prefix of that role. Of a query only the first passage is embedded, and of a document the first
+  /// limits::passages_max; passages without tokens are then dropped. Each text has a result of its own:
+  /// errc::invalid_argument if no passage remains, errc::unavailable if the time was over before one of its
   /// passages began, and errc::io_error if a vector is not finite.
   embedded_batch embed_all(std::span<const std::string> texts, const embed_terms& terms) override;
   /// Returns the number of tokens of the text, without prefix, [CLS] and [SEP].

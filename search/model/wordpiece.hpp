@@ -27,7 +27,7 @@ class wordpiece_tokenizer {
 public:
   /// Makes a tokenizer from the text of tokenizer.json. With `lowercase` it lowercases texts even if the file
   /// does not say so. Returns errc::invalid_argument for another kind of tokenizer, errc::corrupt for a
-  /// damaged file, and errc::too_large if the file or its word length exceeds the limit.
+  /// damaged file, and errc::too_large beyond model_json_bytes_max or wordpiece_word_max.
   static result<wordpiece_tokenizer> parse(std::string_view json, bool lowercase = false);
 
   /// Appends the tokens of a text to `out`, without [CLS] and [SEP]. Invalid UTF-8 is read as U+FFFD. "[SEP]"

@@ -24,7 +24,8 @@ public:
 
   /// Returns the types that any of the documents has in exactly this field, and caches the answer.
   field_types types_of(const std::string& field);
-  /// Returns whether any of the documents has a value other than null in exactly this field.
+  /// Returns whether any of the documents has a number, a boolean or a string in exactly this field. Null and
+  /// objects do not count.
   bool has_field(const std::string& field) { return types_of(field) != field_types{}; }
   /// Returns whether any of the documents has exactly this string in the field. Strings of more than
   /// keyword_bytes_max bytes are never found.

@@ -71,7 +71,8 @@ public:
   }
   bool empty() const { return bytes_.empty(); }
   bool is_on_disk() const { return is_on_disk_; }
-  /// Returns whether the bytes are those of the state machine, and not a copy.
+  /// Returns whether it was made from bytes of the state machine. That includes what loaded() reads from
+  /// disk.
   bool is_shared() const { return is_shared_; }
   /// Returns the bytes that only the index holds, which is 0 for a shared vector.
   std::size_t own_bytes() const { return is_shared_ ? 0 : bytes_.size(); }

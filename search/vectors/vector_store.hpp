@@ -45,9 +45,10 @@ private:
   quantisation form_;
 };
 
-/// Vectors get ids from 0 in the order of append(). Distances are those of distance_for(). All vectors must
-/// have the store's dimension. append(), loaded(), numbers_of(), distance() and estimate() may read floats
-/// from disk, which waits and may throw unreadable_value.
+/// Vectors get ids from 0 in the order of append(). A distance is the negated inner product for that metric,
+/// and otherwise the squared Euclidean distance. All vectors must have the store's dimension. append(),
+/// loaded(), numbers_of(), distance() and estimate() may read floats from disk, which waits and may throw
+/// unreadable_value.
 class vector_store {
 public:
   explicit vector_store(std::uint32_t dimension);

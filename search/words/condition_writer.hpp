@@ -14,7 +14,7 @@ namespace troupe::search {
 /// the condition so far.
 class condition_writer {
 public:
-  /// `name` is the field, and `begin` the offset of the condition in the query.
+  /// `name` is the field, and `begin` the byte offset of the condition in the query.
   condition_writer(lexeme name, std::uint32_t begin) : name_(std::move(name)), begin_(begin) {}
 
   const lexeme& name() const { return name_; }
@@ -28,8 +28,8 @@ public:
   void either() { add(lexeme::type::either, "OR"); }
   void minus() { add(lexeme::type::minus); }
 
-  /// Writes `(* -X)`, which matches all values but those of X. write() has to write X, as one comparison or
-  /// group.
+  /// Writes `(* -X)`, which matches the documents that X does not match. write() has to write X, as one
+  /// comparison or group.
   template <class Write>
   void all_but(Write write) {
     open();

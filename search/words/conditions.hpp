@@ -15,13 +15,13 @@ namespace troupe::search {
 struct no_condition {};
 
 /// Reads the condition that begins at byte `at` of a text in UTF-8. Returns its lexemes, of which the last
-/// ends where the condition does. Returns no_condition if the lexer should read the text itself, which
-/// includes a plain `name:word`. Returns a problem for a malformed condition, and for a spelling that troupe
-/// has no equivalent of.
+/// ends where the condition does. Returns no_condition if the lexer should read the text itself, as with
+/// `name:word`; but `in_filter` it reads `name:true` and `name:1.5`, which no word would find. Returns a
+/// problem for a malformed condition, and `in_filter` for a spelling that troupe has no equivalent of.
 ///
-/// Conditions that are spelt with words (`price IS NULL`) are read only `in_filter`, because a query may be
-/// looking for these words. `stock: 0` and `made in (china)` also stand for their words, unless `only_fields`
-/// is set.
+/// `in_filter` says that the text is a filter, not a query. Only then are `price IS NULL`, `stock: 0` and
+/// `made in (china)` read, because a query may be looking for these words. The last two forms, with a space
+/// after the colon or a lower-case operator, also stand for their words unless `only_fields` is set.
 std::variant<no_condition, std::vector<lexeme>, query_problem>
 read_condition(std::string_view text, std::size_t at, bool in_filter, bool only_fields = false);
 

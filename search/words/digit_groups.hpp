@@ -20,12 +20,13 @@ struct grouped_number {
   std::string digits; ///< without the separators
 };
 
-/// Returns the numbers in a text that have several groups, and a count of digits within those bounds. A space
-/// may separate groups or end a number, so "704.123.58 2" yields both 704123582 and 70412358.
+/// Returns the numbers in a text that have several groups, and a count of digits within those bounds. One
+/// space or one mark such as . , - / separates groups. A run with spaces counts as a whole, and so does each
+/// piece between its spaces: "704.123.58 2" yields 704123582 and 70412358, but "7041 2358 2" only 704123582.
 std::vector<grouped_number> grouped_numbers(std::string_view text);
 
-/// Returns the digits of a text that consists only of several groups of digits, however many digits they are.
-/// Returns an empty text otherwise.
+/// Returns the digits of a text that consists only of several such groups of digits, however many digits they
+/// are. Returns an empty text otherwise.
 std::string joined_digits(std::string_view text);
 
 } // namespace troupe::search

@@ -8,9 +8,9 @@
 
 namespace troupe::search {
 
-/// Returns what typing further letters can turn a folded word into, such as 한 for 하, and 하나 for 한. The
-/// list is ascending, has about 600 entries at most, and none is a prefix of another. It is empty unless the
-/// word ends with Hangul.
+/// Returns what typing further letters can turn a folded word into, such as 한 for 하, and 하나 for 한. Texts
+/// that merely append to the word are left out. The list is ascending, has about 600 entries at most, and
+/// none is a prefix of another. It is empty unless the word ends with Hangul.
 std::vector<std::string> hangul_continuations(std::string_view word);
 
 } // namespace troupe::search

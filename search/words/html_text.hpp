@@ -14,8 +14,9 @@ enum class html_rules : std::uint8_t {
   ruby,       ///< Text with ruby annotations stays in one piece; the readings follow its paragraph.
 };
 
-/// Returns the text that a browser would show: without tags, comments, scripts and styles, with character
-/// references decoded and white space collapsed. Accepts any UTF-8, in time proportional to its length.
+/// Returns the text without tags, comments, scripts, styles and templates, with character references decoded
+/// and ASCII white space collapsed. The title is kept, and so is text that CSS or an attribute hides. Accepts
+/// any UTF-8, in time proportional to its length.
 std::string text_of_html(std::string_view html, html_rules rules = html_rules::ruby);
 
 } // namespace troupe::search

@@ -15,7 +15,7 @@ namespace troupe::search {
 /// there is none.
 std::size_t space_at(std::string_view text, std::size_t at);
 
-/// A position in a text, which must be UTF-8 and outlive the scanner. The functions that read something
+/// A byte offset in a text, which must be UTF-8 and outlive the scanner. The functions that read something
 /// advance past it. One that finds nothing does not move.
 class query_scanner {
 public:
@@ -26,7 +26,7 @@ public:
   /// Returns whether a condition may end here: before a space, a closing parenthesis, && or ||, or at the
   /// end.
   bool at_boundary() const;
-  /// Returns whether an opening quotation mark of any kind follows, whether or not it is closed.
+  /// Returns whether an opening quotation mark of any kind follows directly, whether or not it is closed.
   bool at_quote() const;
   /// Skips white space and control characters, and returns whether there were any.
   bool skip_space();
@@ -42,10 +42,11 @@ public:
   /// Returns an empty text if there is none.
   std::string_view comparison();
 
-  /// Reads a text in quotation marks of any kind, without skipping space. The lexeme has it without the marks
-  /// and with escapes replaced. Returns nothing if none begins here, or it is not closed. Marks other than
-  /// `"` have to close within 1,024 bytes, and do not close before an ASCII letter or digit, as in 'O'Brien'.
-  /// In single quotes or backticks the text may also stand for a number (lexeme::loose).
+  /// Reads a text in quotation marks of any kind, without skipping space. The lexeme has it without the
+  /// marks. A backslash escapes only the closing mark and itself, and within '...' a doubled ' stands for
+  /// one. Returns nothing if no such text begins here, or it is not closed. Marks other than `"` have to
+  /// close within 1,024 bytes, and do not close before an ASCII letter or digit, as in 'O'Brien'. In single
+  /// quotes or backticks the text may also stand for a number (lexeme::loose).
   std::optional<lexeme> quoted();
   /// Reads the name of a field, with or without quotation marks, without skipping space. Returns nothing if
   /// the quotation marks are not closed, or a name without them fails is_field_name().

@@ -12,6 +12,7 @@ namespace troupe::search {
 struct word_list {
   std::string_view lines; ///< folded words in ascending order, each followed by a line feed
 
+  /// Compares bytes, so `word` must be folded already.
   bool contains(std::string_view word) const;
   /// Returns the first `most` words with this prefix, in ascending order.
   std::vector<std::string_view> beginning_with(std::string_view beginning, std::size_t most) const;
@@ -21,11 +22,11 @@ struct word_list {
 /// accents.
 struct language_lists {
   std::string_view language;
-  word_list words; ///< the correct words of at least four letters
+  word_list words; ///< correct words of at least four letters; may be empty
   word_list bare_words;
   word_list stop_words; ///< empty for English: see stop_words.hpp
   word_list bare_stop_words;
-  word_list variants; ///< each line: a word, a space, and another correct spelling of it
+  word_list variants; ///< English only; each line: a word, a space, and its American or British spelling
 };
 
 std::span<const language_lists> all_language_lists();

@@ -19,11 +19,13 @@ public:
   /// language, or the tag is malformed.
   static std::optional<collation> of_language(std::string_view tag);
 
-  /// Returns a sort key: comparing such keys bytewise orders their strings. Times come first, in the order of
-  /// their instants, and strings that the language takes for equal are ordered by their bytes.
+  /// Returns a sort key: comparing such keys bytewise orders their strings. Strings that parse_rfc3339()
+  /// accepts come first, in the order of their instants, and strings that the language takes for equal are
+  /// ordered by their bytes.
   std::string key_of(std::string_view text) const;
-  /// Returns false if `text` certainly comes after the string with this sort key, in the given direction, and
-  /// true otherwise. It is faster than key_of(). Precondition: `key` comes from key_of() of this collation.
+  /// Returns false only if `text` comes after the string with this sort key, in the given direction. True
+  /// proves nothing: it is the answer whenever either string is a time. It is faster than key_of().
+  /// Precondition: `key` comes from key_of() of this collation.
   bool may_reach(std::string_view text, std::string_view key, bool descending) const;
 
 private:

@@ -162,6 +162,7 @@ void insert_chosen(const column_of<T>& column, const slot_table& table, pace pac
 
 /// Calls use(at, bits) for the chunks that may have facts of the slots `among`. `at` is the position of the
 /// chunk, and bit i says that fact at + i belongs to such a slot. Skips long stretches without any.
+/// Precondition, here and in each_among(): `among` has room for all slots of the table.
 template <class T, class Use>
 void each_chunk_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
                       Use use) {

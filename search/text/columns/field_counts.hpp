@@ -11,8 +11,9 @@
 
 namespace troupe::search {
 
-/// Groups the documents `among` by their value in a field. Of several values the first one counts, with
-/// numbers before booleans before strings. A document without a value is a group of its own. A string of more
+/// Groups the documents `among` by their value in a field. Of several values the least of the first type
+/// counts, wherever it stands in the array. The types are, in order: numbers, integers that no double holds,
+/// booleans, strings (by their bytes). A document without a value is a group of its own. A string of more
 /// than keyword_bytes_max bytes counts as no value.
 class slot_groups {
 public:

@@ -1,7 +1,8 @@
 #pragma once
 
-// Orders documents by the values of a field. If a document has several, the one that sorts first counts. A
-// null `alphabet` orders strings by sortable_text().
+// Orders documents by the values of a field. If a document has several, the one that sorts first counts.
+// `key.field` is always taken for a JSON field, so the caller handles sorting by score, revision or distance.
+// A null `alphabet` orders strings by sortable_text().
 
 #include "search/text/columns/collation.hpp"
 #include "search/text/columns/leading_slots.hpp"

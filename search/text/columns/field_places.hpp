@@ -14,9 +14,12 @@ namespace troupe::search {
 /// nearest. The object is valid until the index changes.
 class field_places {
 public:
+  /// Finds points only if `field` was passed to add_points() for indexing. The other functions use this
+  /// field, and ignore the `field` of a geo_near or geo_box.
   field_places(const inverted_index& index, pace pacing, std::string_view field);
 
-  /// Removes from `among` the slots without a point in the circle. Precondition: `circle` has a radius.
+  /// Removes from `among` the slots without a point in the circle. Precondition: `circle` has a radius, in
+  /// metres.
   void keep_within(const geo_near& circle, slot_set& among) const;
   /// Removes from `among` the slots without a point in the box, which may cross the date line.
   void keep_within(const geo_box& box, slot_set& among) const;

@@ -36,7 +36,8 @@ public:
   keyword_table(const keyword_table&) = delete;
   keyword_table& operator=(const keyword_table&) = delete;
 
-  /// Returns whether a value whose keywords have `keyword_bytes` in total should be passed to acquire().
+  /// Returns whether a value whose keywords have `keyword_bytes` in total should be passed to acquire(),
+  /// rather than an empty blob.
   static bool is_worth_sharing(const blob& value, std::size_t keyword_bytes) {
     constexpr std::size_t shared_value_ratio = 32;
     return value.size() <= keyword_bytes * shared_value_ratio;

@@ -9,22 +9,22 @@
 namespace troupe::search {
 
 /// The index must outlive it. Use it from one thread only, even its const functions. In the add functions,
-/// `text` is the boost as it was written, for explain(). A boost gives the factor 1 to a document that has no
-/// suitable value.
+/// `text` is the boost as it was written, for explain(), and `weight` must be positive. A boost gives the
+/// factor 1 to a document that has no suitable value.
 class score_boosts {
 public:
   score_boosts(const inverted_index& index, pace pacing) : index_(index), pacing_(pacing) {}
 
   /// Adds a boost by the document's largest number n in the field. Its factor is `weight` to the power of
-  /// log10(1 + n), mirrored for negative n, and kept between 1e-9 and 1e9. Does nothing if the index has no
-  /// such field.
+  /// log10(1 + n), or of -log10(1 - n) for negative n, and kept between 1e-9 and 1e9. Does nothing if the
+  /// index has no such field.
   void add_field(std::string text, std::string_view field, double weight);
   /// Adds a boost that gives the slots in `holding` the factor `weight`.
   void add_condition(std::string text, slot_set holding, double weight);
-  /// Adds a boost that decays with the time in the field. The factor is `weight` at `now_ms`, and its
-  /// difference from 1 halves with each `half` milliseconds before or after that. Of several times the
-  /// nearest counts. Adds nothing if the index has no such field. Preconditions: `half` is positive, and all
-  /// calls pass the same `now_ms`.
+  /// Adds a boost that decays with the time in the field, a string or a number as time_of() reads it. The
+  /// factor is `weight` at the Unix time `now_ms`, and its difference from 1 halves with each `half`
+  /// milliseconds before or after that. Of several times the nearest counts. Adds nothing if the index has no
+  /// such field. Preconditions: `half` is positive, and all calls pass the same `now_ms`.
   void add_age(std::string text, std::string_view field, double weight, double half, std::int64_t now_ms);
   /// Adds a boost that decays in the same way, with each `half` metres of distance from `from`. It copies
   /// `places`. Preconditions: `half` is positive, and all calls pass the same `from`.
@@ -34,7 +34,8 @@ public:
   /// Returns the product of all boosts for a document, which is positive and finite. It is fastest when
   /// called for ascending slots.
   double factor(slot_t s) const;
-  /// Returns an upper bound of factor(). The first call reads the whole columns of the boosts by a field.
+  /// Returns an upper bound of factor(). The first call reads the whole columns of the boosts from
+  /// add_field().
   double factor_max() const;
   /// Removes from `among` slots whose factor is below `least`. It may leave some of them, above all with
   /// several boosts.

@@ -26,8 +26,9 @@ struct sort_value {
 /// documents without a value.
 std::partial_ordering compare(const sort_value& a, const sort_value& b, bool descending);
 
-/// Returns the bytes by which a string is ordered without a collation: its own, except that times are
-/// normalised to one format in UTC. The result may point into `scratch`.
+/// Returns the bytes by which a string is ordered without a collation: its own, except that a time that
+/// parse_rfc3339() accepts becomes its date in UTC followed by the time of day in binary. The result may
+/// point into `scratch`.
 std::string_view sortable_text(std::string_view text, std::string& scratch);
 /// Returns the sort value of a string, with its sortable_text().
 sort_value value_of_string(std::string_view text);

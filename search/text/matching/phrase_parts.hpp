@@ -20,8 +20,8 @@ std::vector<term_number> terms_of_part(const index_view& view, const query_node&
 void look_up_part(const index_view& view, query_node& part);
 
 /// Returns the documents that have the phrase in these fields, in slot order. They may include documents that
-/// the view hides. Takes any node of type `phrase`; one without parts is passed to the overload for plain
-/// terms.
+/// the view hides. Parts are matched by term, so a word with the stem of a fitting word may match too. Takes
+/// any node of type `phrase`; one without parts is passed to the overload for plain terms.
 std::vector<found_match> find_phrase(const index_view& view, const query_node& phrase,
                                      const field_choice& fields);
 

@@ -7,7 +7,8 @@ namespace troupe::search {
 /// A match that is computed in advance, for a cursor to iterate over.
 struct found_match {
   slot_t slot = 0;
-  /// The occurrences, weighted by their fields, times frequency_unit.
+  /// The occurrences, weighted by their fields, times frequency_unit. A match with a `distance` counts as one
+  /// unweighted occurrence.
   std::uint32_t frequency : 30 = 0;
   std::uint32_t distance : 2 = 0; ///< edit distance between a fuzzy match and the word in the query
 };

@@ -21,7 +21,8 @@ struct completion {
   std::uint32_t added_bytes = 0; ///< how much longer the word is than what was typed
 };
 
-/// The terms of a phrase in ascending order, each with its distance from the first word.
+/// For each word of a phrase, its term number and its position minus that of the first word. The pairs are in
+/// ascending order, not in that of the words.
 using phrase_terms = std::vector<std::pair<std::uint32_t, std::uint32_t>>;
 using phrase_finder = std::function<std::vector<found_match>()>;
 

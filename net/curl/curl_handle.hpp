@@ -19,10 +19,10 @@ struct curl_request {
   std::vector<std::string> headers; ///< "Name: value"
   std::string_view body;            ///< sent only with PUT and POST
   /// Must be set. Returns the most bytes of the answer's body to keep. It is called for each piece of the
-  /// body, so the status is already known.
+  /// body, so the status is already known. Its result must not fall during an exchange.
   std::function<std::size_t()> answer_bytes_max;
-  /// If set, it gets each line of the answer's headers and trailers. Returning false ends the exchange with a
-  /// failure.
+  /// If set, it gets each line of the answer's head and trailers, with its line end; the status line and the
+  /// empty line too. Returning false ends the exchange with a failure.
   std::function<bool(std::string_view)> take_header = {};
   /// If set, it is called at least every 50 ms, and returns an empty string to go on. Any other text ends the
   /// exchange with CURLE_ABORTED_BY_CALLBACK, and becomes curl_answer::failure.
@@ -44,8 +44,9 @@ struct curl_answer {
 
 class curl_handle {
 public:
-  /// Trusts only the certificate authorities in `ca_file`, for the proxy too. If it is empty, trusts those of
-  /// the system and those in SSL_CERT_FILE. An empty `proxy` means none. Check is_ready() afterwards.
+  /// Trusts only the certificate authorities in the PEM file `ca_file`, for the proxy too. If it is empty,
+  /// trusts those of the system and those in SSL_CERT_FILE. `proxy` is a URL, or empty for none. Check
+  /// is_ready() afterwards.
   curl_handle(const std::string& ca_file, std::chrono::milliseconds connect_timeout,
               const std::string& proxy = {});
   curl_handle(curl_handle&&) = delete;

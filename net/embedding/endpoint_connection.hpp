@@ -28,7 +28,7 @@ struct endpoint_reply {
     unusable,  ///< 200 without a valid vector for each input
     timed_out, ///< no answer within the timeout of one attempt
     broken,    ///< 408, another 5xx, or the connection ended
-    // No input is the cause:
+    // No input is the cause, unless a firewall denies one for its content:
     limited,     ///< a rate limit: 429, or 5xx that asks for a pause
     unreachable, ///< no connection
     denied,      ///< any other status: 401, 403, 404, a redirect
@@ -51,8 +51,9 @@ public:
   static std::unique_ptr<endpoint_connection> make(const http_embedder_options& options);
   virtual ~endpoint_connection() = default;
 
-  /// Sends the inputs in one request and classifies the answer; retries are up to the caller. Blocks for at
-  /// most the timeout of the options, and for at most 50 ms after the node begins to stop.
+  /// Sends the inputs in one request and classifies the answer; prefixes and retries are up to the caller. If
+  /// a 200 has an error status in its body instead of vectors, that status counts. Blocks for at most the
+  /// timeout of the options, and for at most 50 ms after the node begins to stop.
   /// If the time of `terms` is already over, returns kind::late without sending. If it runs out later, the
   /// request is cancelled with kind::late, unless it can lock endpoint_pace::abandoned_request: then it goes
   /// on.

@@ -46,9 +46,10 @@ public:
   /// callers go first.
   void limited(search::text_role role, std::int64_t now_ms, std::int64_t named_ms, const std::string& why);
   /// Records that a request has passed the rate limit, and resets the backoff of its role.
-  /// For stored values it may also set a gap before their next request. After a long refusal that is not the
-  /// first, or that has also hit a query or write, they resume at two thirds of the rate that was admitted
-  /// before it, and slowly speed up. That leaves the rest to the queries of all nodes.
+  /// For stored values it may also set a gap before their next request. After a long refusal that follows
+  /// another within ten times window_ms, or that has also hit a query or write, they resume at two thirds of
+  /// the rate that was admitted before it, and slowly speed up. That leaves the rest to the queries of all
+  /// nodes.
   void admitted(search::text_role role, std::int64_t now_ms);
   /// Ends all pauses, and forgets what was learned about the rate limit.
   void reset();

@@ -32,7 +32,8 @@ public:
   void set_password(password_change asked, const credentials& from, std::uint32_t timeout_ms,
                     password_handler reply);
 
-  /// Returns whether no check is open. Requests in their last step count only in the request_table.
+  /// Returns whether no check is open. Requests in their last step, and changes of passwords in their first,
+  /// count only in the request_table.
   bool empty() const { return open_.empty(); }
   /// Refuses the checks whose deadline has passed, as timed out, and forgets old guesses. Call it
   /// periodically.
@@ -53,8 +54,8 @@ private:
     /// Verifies or hashes the password, given the listing of the user. It is slow, and runs on a worker
     /// thread.
     std::function<hashed(const access_listing&)> hash;
-    /// The guess is charged just before its hash, and not in admit(). That is for programs, which log in many
-    /// times at once.
+    /// The guess is charged just before its hash, and not in admit(). That is for programs
+    /// (add_token::evictable), which log in many times at once.
     bool charged_late = false;
     bool local = false;              ///< as in login_request
     bool charged = false;            ///< the guess counts in the three guess limits

@@ -16,7 +16,7 @@ namespace troupe::net {
 class event_loop {
 public:
   event_loop(frontend_options options, std::shared_ptr<prometheus::Registry> registry);
-  /// Ends the actor and joins its thread, unless that has happened.
+  /// Ends the actor without waiting for open requests, and joins its thread, unless that has happened.
   ~event_loop();
 
   /// Constructs a Protocol(frontend&, arguments...), binds its port and returns it. It lives as long as this
@@ -34,9 +34,9 @@ public:
 
   /// Spawns the actor and accepts connections. `handler` receives every request.
   /// On an exit message the actor stops accepting, refuses the requests that stay open and closes the
-  /// connections, within 500 ms. Otherwise it ends only when the event loop fails. After its end, and not
-  /// before, start() may be called again, and binds the same ports; if that fails, the new actor ends at
-  /// once.
+  /// connections, within 500 ms; with the reason `kill` it closes them at once. Otherwise it ends only when
+  /// the event loop fails. After its end, and not before, start() may be called again, and binds the same
+  /// ports; if that fails, the new actor ends at once.
   caf::actor start(caf::actor_system& system, request_handler_actor handler);
   /// Waits for the end of the thread and releases all actor handles. Call it after an exit message to the
   /// actor, and before the actor system is destroyed.

@@ -35,7 +35,7 @@ struct frontend_options {
   /// added theirs.
   std::function<void(std::vector<prometheus::MetricFamily>&)> add_metrics = {};
   /// Returns the bytes that the node can spare for requests and answers. Called several times for each
-  /// request. The front end takes at least enough for the largest value and one page of a range.
+  /// request. A result below the size of the largest value plus one page of a range counts as that size.
   std::function<std::size_t()> memory_room = [] { return SIZE_MAX; };
   /// If set, it returns whether the node has the memory to process large requests of so many bytes in all
   /// (memory_budget::can_process).
@@ -129,8 +129,8 @@ public:
   static constexpr std::size_t large_body_bytes = 64u << 10;
   static constexpr std::size_t large_answer_bytes = 256u << 10;
   /// Runs `work` on the thread for parsing or for rendering, and then `done` on the loop, unless the front
-  /// end has stopped meanwhile. `request` describes the work for the log of slow requests. An exception from
-  /// `work` ends the loop.
+  /// end has stopped meanwhile. `request` is the text by which a warning about a long turn names the work. An
+  /// exception from `work` ends the event loop, which closes the connections of all protocols.
   void convert(conversion kind, std::string request, std::function<void()> work, std::function<void()> done);
   /// Counts the time until the result is destroyed as one turn of the loop.
   [[nodiscard]] timed_turn time_turn() const { return timed_turn{turns_}; }

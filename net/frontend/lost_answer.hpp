@@ -11,7 +11,8 @@ namespace troupe::net {
 /// The node answers every request within its time-out. An answer that takes this much longer is lost.
 inline constexpr std::chrono::milliseconds answer_grace{1'000};
 
-/// Returns whether a request may take effect although its answer is lost.
+/// Returns whether a request may change the data, the leases, the members or the leader, although its answer
+/// is lost. Other effects, such as a snapshot, do not count.
 inline bool may_take_effect(const decltype(request::body)& body) {
   struct of_kind {
     bool operator()(const write_request&) const { return true; }

@@ -16,8 +16,8 @@ struct submit_options {
   /// When the request arrived, if the protocol has read the clock anyway; otherwise submit() reads it. The
   /// answer counts as lost once the request's timeout and answer_grace have passed since then.
   std::optional<loop_services::clock::time_point> received = {};
-  /// If false, a large answer that does not fit into the memory budget is cut down: that to a read becomes a
-  /// refusal, and that to a write, which has been applied, loses its results and is marked `truncated`.
+  /// If false, a large answer that does not fit into the memory budget is cut down: a command_result loses
+  /// its results and is marked `truncated`, and any other answer becomes the refusal `overloaded`.
   /// If true, that never happens. A write's result whose values could not be read then becomes the refusal
   /// outcome_unknown.
   bool whole_answer = false;

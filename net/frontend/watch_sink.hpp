@@ -50,8 +50,8 @@ class watch_sink {
 public:
   virtual ~watch_sink() = default;
 
-  /// Returns the changes as the bytes that the protocol sends. Watchers of the same keys share the bytes, so
-  /// these must depend on nothing but the events, the class of the sink and form().
+  /// Returns the changes as the bytes that the protocol sends. Watchers of the same keys may share the bytes,
+  /// so these must depend on nothing but the events, the class of the sink and form().
   virtual std::string render(const std::vector<revision_events>& events) const = 0;
   /// Returns a number for the options that affect render(). Sinks of one class share bytes only if their
   /// numbers are equal.
@@ -61,8 +61,8 @@ public:
   /// frontend::resume_watch().
   virtual void on_update(watch_id id, watch_update&& update) = 0;
   /// Reports that the watch is over; not called after frontend::cancel_watch(). `why` is a watch_result that
-  /// is not ok, or a refusal: the token no longer allows the watch, the node stops, or it has been unable to
-  /// answer for ten seconds.
+  /// is not ok, or a refusal: the token no longer allows the watch, the node stops, or for ten seconds it has
+  /// been unable to answer or has had no memory for the update.
   virtual void on_end(watch_id id, const answer_body& why) = 0;
 };
 

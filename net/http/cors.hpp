@@ -19,7 +19,8 @@ struct cors_policy {
   /// and write everything.
   bool access_control = false;
 
-  /// Returns whether pages of this origin may call the node. Returns false for an empty origin.
+  /// Returns whether pages of this origin may call the node. `origin` is the value of the header Origin, and
+  /// is compared byte by byte. Returns false if it is empty.
   bool allows(std::string_view origin) const;
   /// Appends the CORS header lines of a response. `allowed` is the request's Origin if allows() accepts it,
   /// and otherwise empty; then only "Vary: Origin" is appended. Appends nothing if no origins are configured.

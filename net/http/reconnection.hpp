@@ -10,7 +10,7 @@
 
 namespace troupe::net {
 
-/// Returns whether the same request may succeed later.
+/// Returns whether the status is 503 or 504, after which the same request may succeed later.
 inline bool is_temporary_refusal(const http_response& response) {
   return response.status == 503 || response.status == 504;
 }

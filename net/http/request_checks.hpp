@@ -18,8 +18,8 @@ parsed<void> check_request(const http_request& request, route_family family, clu
 /// Returns the 400 response to a request that repeats a header which may appear only once.
 http_response repeated_header();
 /// Refuses a request that a browser may have sent for a page of another site (net/http/hosts.hpp). An unknown
-/// Host gets 421, except on the health routes. A page of another site gets 403, except with a safe method
-/// such as GET, whose answer it cannot read. Precondition: the sender is not http_sender::own.
+/// Host gets 421, except on the health routes. A page of another site gets 403, except with GET or HEAD,
+/// whose answer it cannot read. Precondition: the sender is not http_sender::own.
 parsed<void> check_sender(const http_request& request, route_family family);
 /// Checks that the value of the header Troupe-Cluster-Id names the cluster `own`. Refuses a malformed id with
 /// 400, another cluster's with 409, and any valid id with 503 while this node has no cluster.

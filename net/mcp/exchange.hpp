@@ -22,10 +22,11 @@ class mcp_exchange {
 public:
   explicit mcp_exchange(const mcp_options& options) : options_(options) {}
 
-  /// Reads the client's JSON-RPC message, and returns the first request to the routes, or the response: 404
-  /// if MCP is off, 405 for a method other than POST, 400 for a malformed message, and 202 for one without an
-  /// id, which is not run. `initialize`, `server/discover` and `tools/list` ask /v1/whoami, so that a wrong
-  /// token shows when the client connects. Precondition: the request has passed check_request().
+  /// Reads the client's JSON-RPC message, and returns the first request to the routes, or the response if
+  /// none is needed, such as 404 if MCP is off, 405 for a method other than POST, 400 for a malformed
+  /// message, and 202 for one without an id, which is not run. `initialize`, `server/discover` and
+  /// `tools/list` ask /v1/whoami, so that a wrong token shows when the client connects. Precondition: the
+  /// request has passed check_request().
   parsed<http_request> begin(const http_request& request);
   /// Takes the routes' answer to the last request, and returns the next request or the response. A 401, and
   /// any failure outside of a tool call, goes to the client as it is. Other failures of a tool become a
@@ -36,7 +37,8 @@ public:
 private:
   /// Decides whether the message is of the newest protocol revision, and sets `is_current_`. If it is, checks
   /// its version and `_meta`, and that the MCP headers agree with the body; a failure is a 400. Messages of
-  /// earlier revisions pass unchecked.
+  /// earlier revisions pass unchecked. `headers` is http_request::mcp_headers: "\nname:value" for each Mcp-
+  /// header, with the name in lower case.
   parsed<void> check_version(const mcp_message& message, std::string_view headers);
   /// Begins a `tools/call`, and returns its first request to the routes. An unknown tool, or one that writes
   /// without `allow_writes`, gets a JSON-RPC error. Invalid arguments get a result with `isError`.

@@ -20,7 +20,8 @@ public:
 private:
   /// Takes the next step of an MCP request. If `next` is a response, sends it to the client. Otherwise runs
   /// `next` against troupe's routes, with a time-out of its own, and goes on with what `state` makes of the
-  /// answer. `key` is for the log of slow requests.
+  /// answer. `key` is the store's key that the last request to the routes named, if any, for the log of slow
+  /// requests.
   void proceed(const std::shared_ptr<mcp_exchange>& state, parsed<http_request> next,
                const http_exchange& exchange, std::string_view key = {});
 

@@ -1,8 +1,10 @@
 #pragma once
 
 // The tool `search`. A model believes the figures that it gets, so hits, total and facets are those of the
-// values that have all the words. Where these leave room on the page, a second search adds the values that
-// have some of the words or are near in meaning. They are listed apart, unless there are no others.
+// values that have all the words. If there are none, or they leave room on the first page of an unsorted
+// search, a further search adds the values that have some of the words or, except in the mode `text`, are
+// near in meaning. They are listed apart, unless no value has all the words even without the filter: then
+// they are the hits. The mode `semantic` searches only by meaning.
 
 #include "net/mcp/tool_arguments.hpp"
 
@@ -19,8 +21,8 @@ public:
   std::optional<result<std::string>> take(std::string_view answer);
   /// Takes the status and the problem document of a refused search, and returns as take() does. If an earlier
   /// search has been kept in `matches_`, its answer is the output, with a warning. A hybrid search that the
-  /// model did not ask for is repeated by words alone, unless the cause is an outage. Anything else is an
-  /// error.
+  /// model did not ask for is repeated by words alone, unless the status is a 5xx other than the problem
+  /// index-behind. Anything else is an error.
   std::optional<result<std::string>> take_problem(unsigned status, std::string_view problem);
 
 private:

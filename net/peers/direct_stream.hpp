@@ -53,7 +53,7 @@ public:
     return policy_.write_some(size, socket, from, bytes);
   }
   /// Returns whether CAF must read again without waiting for epoll, which knows nothing of the bytes that are
-  /// buffered here or in `Policy`.
+  /// buffered here or in `Policy`. The arguments only go on to `Policy`.
   bool must_read_more(int socket, std::size_t threshold) {
     return begin_ != end_ || policy_.must_read_more(socket, threshold);
   }
@@ -86,7 +86,7 @@ public:
 
   /// Writes as much of the write buffer as the socket takes at once, and leaves the rest to CAF; all of it if
   /// CAF is already writing. A failure is ignored here, and CAF meets it again in its own attempt, because
-  /// the broker is not prepared to lose a connection while it writes.
+  /// the broker is not prepared to lose a connection while it writes. CAF reports that failure to `owner`.
   void write_now(const manager_ptr& owner) {
     auto& bytes = wr_buf();
     std::size_t written = 0;

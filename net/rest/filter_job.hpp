@@ -10,8 +10,8 @@ namespace troupe::net {
 /// A parsed request to delete or patch the keys that match a filter.
 struct filter_call {
   filter_change change;
-  /// After this time no further batch begins, and the response has a cursor to continue with. The first batch
-  /// always runs. 0: no limit.
+  /// This long after the start of the job, no further batch begins, and the response has a cursor to continue
+  /// with. The first batch always runs. 0: no limit.
   std::uint32_t timeout_ms = 0;
   /// A checksum of the selection and the patch. Cursors carry it, so that they are refused for another
   /// change.

@@ -12,7 +12,8 @@ namespace troupe::net {
 
 struct import_advice {
   std::string text; ///< the rewritten message
-  /// The name and value of each parameter that the text proposes with a value, in the order of the text.
+  /// The name and value of each parameter that the text proposes with a value, in the order of the text. The
+  /// placeholder columns=A,B,C is left out.
   std::vector<std::pair<std::string, std::string>> suggestions = {};
 };
 

@@ -35,8 +35,9 @@ struct import_permit {
 };
 
 /// Returns the permit for an import, as far as it can be decided without the body. `own` is the node's
-/// listing of the caller's user. `named` lists the collection of the call; it is empty if none is named,
-/// exists or is visible to the caller. The default prefix of a new collection is its name and "/".
+/// listing of the caller's user. `named` lists the collection of the call; it is empty if the call names
+/// none, or one that does not exist or that the caller may not see. The default prefix of a new collection is
+/// its name and "/".
 /// Refuses with 400 a prefix outside the existing collection. Refuses with 403 a caller who may write no key
 /// with the prefix, may not create the collection, or for a sync may not read and write the whole prefix.
 parsed<import_permit> permit_import(const import_call& call, const access_listing& own,

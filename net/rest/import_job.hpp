@@ -17,16 +17,18 @@ public:
   /// Sends a request to the node on behalf of the HTTP caller, and blocks until it has the answer or a
   /// refusal.
   virtual answer_body ask(decltype(request::body) body) = 0;
-  /// Sleeps before a retry. Returns early if the job is closed.
+  /// Sleeps before a retry. Returns early at job_runner::close(), but not merely because is_stopping() is
+  /// true.
   virtual void pause(std::chrono::milliseconds time) = 0;
   /// Returns whether the node is stopping, so that the job has to end soon.
   virtual bool is_stopping() const = 0;
 };
 
 /// Runs the import, and returns 200 with a summary. Before the keys are written, it may create or change
-/// their collection; a sync afterwards deletes the keys that the file lacks. Nothing is written if the check
-/// of the file or of the permissions for its keys fails, or in a dry run. A failure after some writes gives
-/// the problem import-incomplete, and those writes stay. Moves the body out of `call`.
+/// their collection; a sync skips the unchanged keys, and afterwards deletes those with the prefix that
+/// the file lacks. Nothing is written if the check of the file or of the permissions for its keys fails, or
+/// in a dry run. A failure after writes that are known to be applied gives the problem import-incomplete, and
+/// those writes stay. Moves the body out of `call`.
 http_response run_import(import_call& call, const import_permit& permit, const api_options& options,
                          import_host& host);
 

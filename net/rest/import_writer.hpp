@@ -16,7 +16,7 @@ public:
   static constexpr unsigned attempts_max = 10;
 
   /// `stamp` comes from the client's Idempotency-Key, if it sent one. Each bulk then has an idempotency key
-  /// that is made from it. `options` and `host` must outlive the writer.
+  /// that is made from it, until spend_stamp() is called. `options` and `host` must outlive the writer.
   import_writer(const api_options& options, import_host& host, std::optional<idempotency_stamp> stamp);
   import_writer(import_writer&&) = delete;
 

@@ -23,7 +23,8 @@ public:
   /// Translates the request and passes it on. A large body is parsed on the parsing thread, unless it is an
   /// upload. `unrouted` is the exchange before its route family is known.
   void on_request(http_request&& request, const http_exchange& unrouted) override;
-  /// Checks the header of an import, and lets the job_runner decide whether its body is read.
+  /// Checks the header of an import, and lets the job_runner decide whether its body is read. `length` is the
+  /// size of the body, or 0 if it is not known.
   void on_upload(const http_request& header, std::uint64_t length, const http_exchange& unrouted) override;
   /// Returns the Last-Event-ID of an EventSource that reconnects to a watch, and otherwise nothing.
   std::optional<std::uint64_t> resumed_event(const http_request& request) const override;
@@ -52,7 +53,7 @@ private:
   void pass_on(translation&& translated, const http_exchange& unrouted,
                frontend::clock::time_point parsed_at);
   /// Sends a plain request to the node, and responds with its rendered answer. A large answer goes through
-  /// render_aside().
+  /// render_aside(), unless it is a read of one item or a part of a backup.
   request_id submit(http_call&& call, const http_exchange& exchange, frontend::clock::time_point parsed_at);
   /// Renders the answer on the rendering thread, and then responds. Moves from `body`, whose bytes count in
   /// the memory budget meanwhile.

@@ -27,8 +27,8 @@ public:
   rpc_call& call() const { return call_; }
 
   /// Returns a request with the credentials of the call. Its time-out is the smaller of the call's and the
-  /// node's, and starts anew for each request. Stale reads and status requests are marked as needing no
-  /// leader.
+  /// node's, and starts anew for each request. A stale read_request and a status_request are marked as
+  /// needing no leader, and every request has local_options::sees_foreign_leases.
   request request_of(request_body body) const;
   /// Checks and encodes a command, and attaches the warnings about its values. Throws bad_request if it is
   /// invalid or too large. The bound of a range may be one byte longer than the configured limit for keys.
@@ -58,7 +58,7 @@ public:
     if (front().is_open(id)) open_ = id;
   }
   /// Submits request_of(body), and calls then(Result&) if the answer is a success. Any other answer ends the
-  /// call with etcd's error for it.
+  /// call with the status from failure_of().
   template <class Result, class Then>
   void ask(request_body body, Then then, bool whole_answer = false) {
     submit(
@@ -86,8 +86,8 @@ public:
     submit(reading(std::move(txn), mode),
            [this, then = std::move(then)](answer_body& got) mutable { then(expect_whole(got)); });
   }
-  /// Returns the answer as a Result if it is a success. Otherwise throws bad_request with etcd's error for
-  /// it.
+  /// Returns the answer as a Result, which must be the type that the request yields. Throws bad_request
+  /// instead if failure_of() returns a status.
   template <class Result>
   Result& expect(answer_body& body) const {
     if (auto failure = failure_of(body)) throw bad_request{*std::move(failure)};
@@ -98,8 +98,8 @@ public:
   /// results were dropped (command_result::truncated).
   command_result& expect_whole(answer_body& body) const;
 
-  /// Sets the cluster id, the member id, the term, and `revision` in etcd's numbering. The term is at least
-  /// 1.
+  /// Sets the cluster id, the member id, the term (at least 1) and `revision`, which it converts to etcd's
+  /// numbering.
   void fill_header(pb::ResponseHeader& header, revision_t revision) const;
   /// Sends one response and leaves the call open. `rest`, if not null, holds further encoded fields of the
   /// same message, which are not copied here.
@@ -116,9 +116,10 @@ protected:
   /// Arranges for a stream to end with errors::no_leader when the leader goes missing. Does nothing unless
   /// the client has asked for that (rpc_metadata::requires_leader).
   void end_without_leader();
-  /// Decodes a message of the client into `into`. Throws bad_request if the message is invalid or too large,
-  /// if there is no memory to decode it, or if the client requires a leader and that is missing. Memory for a
-  /// large decoded message stays reserved until the next parse() or the end of the handler.
+  /// Decodes a message of the client into `into`. Throws bad_request if the message is invalid or exceeds
+  /// `request_bytes_max` or message_parts_max, if there is no memory to decode it, or if the client requires
+  /// a leader and that is missing. Memory for a large decoded message stays reserved until the next parse()
+  /// or the end of the handler.
   void parse(std::string_view bytes, google::protobuf::Message& into);
   /// Runs the action. If that throws bad_request, ends the call with its status.
   template <class Action>
@@ -131,7 +132,8 @@ protected:
   }
 
 private:
-  /// Returns etcd's error for an answer, or nothing if it is a success. Overload becomes errors::busy, after
+  /// Returns status_of() for a refusal, or for a query_result or command_result whose `code` is a failure.
+  /// Returns nothing for any other answer, even a failed watch_result. Overload becomes errors::busy, after
   /// which clients retry, unless apply() has been called.
   std::optional<rpc_status> failure_of(const answer_body& body) const;
   /// Raises etcd_context::compacted_by_client to what the answer reports, if that is a query_result.
@@ -183,8 +185,8 @@ private:
   void run() override { serve(*this, this->request_); }
 };
 
-/// Returns a query that only counts the keys of a range. It is the cheapest read that reports the newest and
-/// the compacted revision and checks the permission to read the range.
+/// Returns a query that only counts the keys in [start, end); an empty `end` is no bound. It is the cheapest
+/// read that reports the newest and the compacted revision and checks the permission to read the range.
 inline range_query count_query(std::string start, std::string end) {
   return {.start = std::move(start), .end = std::move(end), .at = {}, .count = count_mode::only};
 }
@@ -195,8 +197,8 @@ inline read_request revision_query(consistency mode) {
   return {lease_query{{lease_id{limits::lease_id_max}}, {}}, mode};
 }
 
-/// Brings etcd_context::compacted_by_client up to date with a read, and then calls then(). If the read fails,
-/// the call ends instead.
+/// Makes a read of consistency `mode`, whose answer raises etcd_context::compacted_by_client, and then calls
+/// then(). If the read fails, the call ends instead.
 template <class Then>
 void learn_compaction(handler& h, consistency mode, Then then) {
   auto asked = h.request_of(revision_query(mode));

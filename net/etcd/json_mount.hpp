@@ -27,7 +27,8 @@ public:
   ~etcd_json_mount() override;
 
   /// Returns the label in the metrics if the request is for this mount: any path below /v3/ or /v3beta/, and
-  /// a read of /version or /health. At the etcd port it also takes reads of /livez and /readyz, and /metrics.
+  /// a read of /version or /health. At the etcd port it also takes reads of the other public pages
+  /// (etcd::is_public_page()), and any request for /metrics.
   std::optional<route_family> serves(const http_request& request) const override;
   /// Answers with a page, or starts the call that the path below /v3/ names. The wrong HTTP method gets 405,
   /// a known method of etcd that is not served 501, and an unknown path 404.
@@ -39,7 +40,7 @@ private:
   /// since they may be meant for a proxy.
   credentials sender_of(const http_request& request, const http_exchange& exchange) const;
   /// Converts the JSON body to encoded messages, outside of the event loop if it is large, and goes on with
-  /// open(). Refuses a body of more than twice the largest message. `method` is an index into
+  /// open(). Refuses a body of more than twice etcd_service::message_bytes_max(). `method` is an index into
   /// etcd::all_methods().
   void call(std::size_t method, http_request&& request, const http_exchange& exchange);
   /// Starts a json_call with the messages. Responds with an error instead if the body was invalid, a message

@@ -11,7 +11,8 @@ namespace troupe::net {
 
 class rpc_call;
 
-/// Ends the streams of such clients when the leader is missing.
+/// Ends the streams of such clients when this node has known no leader for longer than an election takes
+/// (leader_state::missing).
 class leader_check {
 public:
   explicit leader_check(frontend& front) : front_(front) {}

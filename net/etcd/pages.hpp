@@ -22,9 +22,9 @@ using page_reply = std::function<void(http_response)>;
 /// data and need no user. `path` must be without the query.
 bool is_public_page(std::string_view path);
 
-/// Answers a GET of a public page or of /metrics; other targets get 404. A probe that fails gets 503, and
-/// /metrics is refused unless the caller may see the status of the cluster. Calls `reply` exactly once,
-/// perhaps before it returns.
+/// Answers a GET of a public page or of /metrics; other paths and unknown checks get 404. A probe that fails
+/// gets 503, and /metrics is refused unless the caller may see the status of the cluster. Calls `reply`
+/// exactly once, perhaps before it returns.
 void get_page(frontend& front, const page_request& asked, page_reply reply);
 
 } // namespace troupe::net::etcd

@@ -17,7 +17,8 @@ public:
 
   /// Returns the encoded size of the items so far.
   std::size_t bytes() const { return bytes_; }
-  /// Returns the sum of message_piece::charge() over all pieces. The caller counts it in the memory budget.
+  /// Returns the sum of message_piece::charge() over all pieces. Counting it in the memory budget is left to
+  /// the caller.
   std::size_t charge() const { return charge_; }
 
   /// Returns the pieces of the whole response, and leaves this object empty. `head` is an encoded

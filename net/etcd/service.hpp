@@ -27,10 +27,11 @@ std::string url_for_clients(config::address port, const config::address& peer, b
 struct etcd_service_options {
   node_id self;
   /// The URLs of the configured members that have an etcd port: "http://HOST:PORT" or "https://HOST:PORT".
-  /// MemberList uses them for members whose status has no URL.
+  /// MemberList at the etcd port uses them for members whose status lacks member_status::etcd_url.
   std::map<node_id, std::string> grpc_urls = {};
   bool https = false; ///< the HTTP ports have TLS
-  /// The largest encoded request. Also the size of the fragments of a watch response.
+  /// The largest encoded request. Also the most bytes of events in a fragment of a watch response, unless one
+  /// event is larger.
   std::size_t request_bytes_max = std::size_t{1536} * 1024;
   std::size_t txn_operations_max = 128; ///< in each list of a transaction
   write_reviewer review = {};     ///< finds warnings about written values, for the metrics; may be empty
@@ -45,12 +46,12 @@ struct etcd_context {
   prometheus::Gauge& watchers; ///< the number of open watches
   std::uint64_t member_id = 0; ///< this node's, from etcd::member_id_of()
   /// The newest revision, in etcd's numbering, to which a client is known to have compacted; 0: none.
-  /// troupe's own compactions do not count. From feature level 14 on, the answer to each query brings it up
-  /// to date.
+  /// troupe's own compactions do not count. From feature level 14 on, each query of handler::submit() raises
+  /// it to what this node has applied.
   std::int64_t compacted_by_client = 0;
   leader_check leader{front};
-  /// Limits the open writes that may return many keys. Their results cannot be dropped, so their number
-  /// bounds the memory.
+  /// Limits the open writes that may return more than 128 keys. Their results cannot be dropped, so their
+  /// number bounds the memory.
   etcd::semaphore wide_writes{16};
   /// Limits the open Authenticate calls, to leave room for the logins of other protocols.
   etcd::semaphore logins{authenticator::open_max / 2};

@@ -15,8 +15,8 @@ class watch_stream final : public handler {
 public:
   using request_type = pb::WatchRequest;
   /// How long a watch with `progress_notify` goes without events before the client is told its revision. etcd
-  /// waits ten minutes. But a client resumes from the last revision that it was told, and troupe keeps five
-  /// minutes of history.
+  /// waits ten minutes. But a client resumes from the last revision that it was told, and by default troupe
+  /// keeps five minutes of history.
   static constexpr std::chrono::seconds notify_interval{5};
 
   watch_stream(etcd_context& context, rpc_call& call) : handler(context, call) { end_without_leader(); }
@@ -80,8 +80,8 @@ private:
   /// Starts the feed of the watch, for the events after `complete`. Cancels the watch if the node has too
   /// many, which destroys `one`.
   void follow(watch& one);
-  /// Answers a create request with a response that has both `created` and `canceled`, and completes the
-  /// request. The stream stays open.
+  /// Answers a create request with a response that has both `created` and `canceled`, the revision `now` and
+  /// `reason` as `cancel_reason`, and completes the request. The stream stays open.
   void refuse_creation(revision_t now, const std::string& reason);
   /// Ends a watch at the client's request. An unknown id gets no response.
   void cancel(std::int64_t id);
@@ -95,15 +95,16 @@ private:
   /// that goes beyond `progress_` is passed to hold_back() instead.
   void on_update(watch& one, watch_update&& update);
   /// Handles the end of a feed, or the refusal of a read for the watch. After a compaction it calls
-  /// check_history(). Events that cannot be sent end the watch as compacted, and a lost permission cancels
-  /// it. Any other refusal ends the whole stream. `why` must hold a watch_result or a refusal. `one` may be
-  /// destroyed when this returns.
+  /// check_history(). Events that cannot be sent (a watch_result with a `detail`) end the watch as compacted,
+  /// and a lost permission cancels it. Any other refusal ends the whole stream. `why` must hold a
+  /// watch_result or a refusal. `one` may be destroyed when this returns.
   void on_end(watch& one, const answer_body& why);
   /// Asks the feed for its next update. While the call is congested, marks the watch as stalled instead, and
   /// on_writable() tries again.
   void resume(watch& one);
-  /// Sends encoded events in a response with the revision `complete`; sends nothing if they are empty. If the
-  /// client accepts fragments, events of more than `request_bytes_max` are split into several responses.
+  /// Sends `events`, a result of encode_events() that must not be null, in a response with the revision
+  /// `one.complete`; sends nothing if it is empty. If the watch has `fragment`, it is split into responses
+  /// with at most `request_bytes_max` of events each, as by fragment_events().
   void send_events(const watch& one, shared_bytes events);
   /// Cancels the feed and the open read of a watch, and takes it out of the metric. Call it once for each
   /// watch.
@@ -133,11 +134,12 @@ private:
   /// values, when that revision's puts are the only such writes, or it has been the newest since the watch
   /// was created: the puts are then read from the keys and sent as events, if they fit in one page.
   void follow_if_possible(watch& one, const query_result& history);
-  /// Sends the events of revision `at` without previous values, and then starts the feed. A client has
-  /// compacted to this revision, so the values that it replaced are gone.
+  /// Sends the events of `at`, which must be the revision after `one.complete`, without previous values, and
+  /// then starts the feed. A client has compacted to this revision, so the values that it replaced are gone.
   void send_without_previous(watch& one, revision_t at);
   /// Ends the watch with etcd's response for a compacted revision. `first_kept` is sent as
-  /// `compact_revision`: a watch from there on would succeed. `reason` may be empty.
+  /// `compact_revision`: a watch from there on would succeed. `reason` is sent as `cancel_reason`, and may be
+  /// empty.
   void end_compacted(std::int64_t id, revision_t first_kept, const std::string& reason);
 
   /// Returns a request for the watch's events after `complete`, which the node answers at once, also without

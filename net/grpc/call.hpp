@@ -66,9 +66,9 @@ struct message_piece {
   blob value = {};
 
   std::size_t bytes() const { return text.size() + value.size(); }
-  /// Returns the bytes that the piece counts in the node's memory budget. The value takes memory of its own
-  /// only if it is overwritten before it is sent, so a share of its size is enough to bound how much slow
-  /// clients can hold on to.
+  /// Returns the bytes that the piece counts in the node's memory budget. A value that is shared with the key
+  /// space takes memory of its own only if it is overwritten before it is sent, so a share of its size is
+  /// enough to bound how much slow clients can hold on to.
   std::size_t charge() const { return piece_overhead + text.size() + value.size() / value_share; }
 
   static constexpr std::size_t piece_overhead = 128;
@@ -99,8 +99,8 @@ public:
   /// Ends the call with this status after the queued messages. The handler is not called again, and is
   /// destroyed soon. Only the first status counts.
   virtual void finish(rpc_status status) = 0;
-  /// Returns whether so much is queued that a stream should send no more until rpc_handler::on_writable().
-  /// send() still accepts messages.
+  /// Returns whether a stream should send no more until rpc_handler::on_writable(), because too much is
+  /// queued for the client or for the node's memory. send() still accepts messages.
   virtual bool congested() const = 0;
   /// Returns whether the client has given up or the call is finished, although the handler still exists. May
   /// take a system call.
@@ -130,8 +130,8 @@ struct rpc_method {
   std::string_view path;       ///< "/etcdserverpb.KV/Range"
   bool client_streams = false; ///< the client may send any number of messages
   bool server_streams = false; ///< the handler may send any number of messages
-  /// The call may wait for other clients without a bound, as Lock does. A stopping node ends such a call,
-  /// like a stream, instead of waiting for it.
+  /// The call may wait for other clients without a bound, as Lock does. A stopping gRPC server ends such a
+  /// call, like a stream, instead of waiting for it.
   bool may_wait = false;
 };
 
@@ -144,7 +144,7 @@ public:
   /// Creates the handler for a new call, and never returns null. `method` is an index into methods(). Until
   /// this returns, the handler may use nothing of the call but metadata().
   virtual std::unique_ptr<rpc_handler> open(std::size_t method, rpc_call& call) = 0;
-  /// Returns the status that ends a call whose path is not in methods().
+  /// Returns the status that ends a call whose path is not in methods(). `path` is cut to 200 bytes.
   virtual rpc_status unknown_method(std::string_view path) const = 0;
   /// Returns the largest size of a client's message, also after decompression. The server ends a call with a
   /// larger one before the handler sees it.

@@ -10,8 +10,8 @@ namespace troupe::net {
 class grpc_connection final : public connection, private grpc_client {
 public:
   /// With `certificate_users`, the name in the client's certificate is the credential of calls without a
-  /// token. `http1` takes over the connection if the client does not speak HTTP/2; if it is null, such a
-  /// client gets grpc_context::advice.
+  /// token. `http1` takes over the connection if the client does not speak HTTP/2, unless serve() refuses it;
+  /// if it is null, such a client gets grpc_context::advice.
   grpc_connection(grpc_context& context, bool certificate_users, listener* http1, accepted_socket&& accepted);
 
   /// Sets the deadline for the client's first SETTINGS, and starts the session: after the TLS handshake, if

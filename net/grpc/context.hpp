@@ -19,7 +19,7 @@ struct grpc_limits {
   /// A stream with so many unsent bytes is congested.
   static constexpr std::size_t congestion_bytes = 256u << 10;
   /// The client of one connection may cancel `resets_burst` calls at once, and then `resets_rate` in each
-  /// second.
+  /// second. Beyond that it loses the connection.
   static constexpr std::uint64_t resets_burst = 20'000;
   static constexpr std::uint64_t resets_rate = 2'000;
   /// In bytes per second. A message may take message_timeout to arrive, plus the time that the bytes received
@@ -48,8 +48,8 @@ inline bool takes_any_time(const rpc_method& method) {
 struct ended_call {
   std::size_t method = 0; ///< an index into rpc_service::methods(), or its size for an unknown path
   rpc_code code = rpc_code::ok;
-  std::size_t request_bytes = 0;
-  std::size_t answer_bytes = 0;
+  std::size_t request_bytes = 0; ///< of the messages as received, with their five-byte prefixes
+  std::size_t answer_bytes = 0;  ///< of the messages queued, without prefixes
   std::chrono::nanoseconds took{};
 };
 
@@ -59,8 +59,8 @@ struct plain_page {
   std::string_view content_type; ///< a string literal
   std::string body;
 };
-/// Answers a plain GET or HEAD of `target`: it calls its last argument once with the page, perhaps before it
-/// returns.
+/// Answers a plain GET or HEAD. `target` is the path with its query, cut to 1 KiB, or empty if it names a
+/// gRPC method. The function calls its last argument once with the page, perhaps before it returns.
 using page_source =
     std::function<void(std::string_view target, const credentials& from, std::function<void(plain_page)>)>;
 
@@ -68,7 +68,8 @@ struct grpc_context {
   rpc_service& service;
   memory_budget& memory;
   grpc_limits limits = {};
-  /// One line of text for a client that does not speak gRPC, which tells it where to go instead.
+  /// One line of text, without a newline, for a client that does not speak gRPC, which tells it where to go
+  /// instead.
   std::string advice = {};
   /// Answers plain GET and HEAD requests over HTTP/2. Clients with other plain requests are then told to
   /// repeat them in HTTP/1.1. If it is empty, all plain requests get `advice`.
@@ -80,8 +81,8 @@ struct grpc_context {
   /// call that ends before its header fields are complete may come here without on_begun.
   std::function<void(const ended_call&)> on_ended = [](const ended_call&) {};
   std::size_t calls = 0;            ///< open calls, including plain requests
-  std::uint64_t received_bytes = 0; ///< of all messages received so far
-  std::uint64_t sent_bytes = 0;     ///< of all messages queued so far
+  std::uint64_t received_bytes = 0; ///< of all calls so far, counted as ended_call::request_bytes
+  std::uint64_t sent_bytes = 0;     ///< of all calls so far, counted as ended_call::answer_bytes
   std::span<const rpc_method> methods = service.methods();
 };
 

@@ -32,8 +32,9 @@ struct grpc_request_head {
   bool bad_timeout = false; ///< grpc-timeout is malformed
   bool inflatable = false;  ///< grpc-encoding is gzip or deflate
 
-  /// Records one header field, and ignores those that it does not know. The path is looked up in `methods`.
-  /// The field `token` takes precedence over `authorization`. Updating `bytes` is left to the caller.
+  /// Records one header field, and ignores those that it does not know; `name` must be in lower case. The
+  /// path is looked up in `methods`. The field `token` takes precedence over `authorization`; either holds a
+  /// token, with or without "Bearer ". Updating `bytes` is left to the caller.
   void add(std::string_view name, std::string_view value, std::span<const rpc_method> methods);
 };
 

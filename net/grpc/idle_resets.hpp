@@ -12,8 +12,9 @@
 
 namespace troupe::net {
 
-/// Removes RST_STREAM frames for streams that were never opened from what a client sends after its preface.
-/// Those that exceed the rate of resets in grpc_limits are left in, so that nghttp2 closes the connection.
+/// Removes RST_STREAM frames from what a client sends after its preface, if their stream id is odd and above
+/// all that it has opened. Those that exceed the rate of resets in grpc_limits are left in, so that nghttp2
+/// closes the connection.
 class idle_reset_filter {
 public:
   using clock = std::chrono::steady_clock;

@@ -22,8 +22,8 @@ struct grpc_server_options {
   bool certificate_users = false; ///< a call without a token runs as the name in the client's certificate
   std::string advice = "this port speaks gRPC"; ///< as grpc_context::advice
   page_source pages = {};                       ///< as grpc_context::pages
-  /// Returns the listener that takes over the connections of clients that speak HTTP/1.1. If the function is
-  /// empty, they get `advice`.
+  /// Returns the listener that takes over the connections of clients that do not begin with the HTTP/2
+  /// preface. If the function is empty, they get `advice`.
   std::function<listener&()> http1 = {};
 };
 

@@ -36,8 +36,9 @@ public:
   void write_to(std::string& out, std::size_t bytes_max);
   /// Ends the calls that are overdue, as grpc_stream::check_deadlines() describes.
   void check_deadlines(clock::time_point now);
-  /// Prepares for the node's stop: sends GOAWAY, so that the client goes elsewhere, and ends streams and
-  /// calls that may wait. Other open calls go on. Without a complete preface the session just ends.
+  /// Prepares for the node's stop: sends GOAWAY, so that the client goes elsewhere, and ends the calls whose
+  /// method takes_any_time() with UNAVAILABLE. Other open calls go on. Without a complete preface the session
+  /// just ends.
   void drain();
 
   /// Returns whether the client has sent the HTTP/2 preface and its first SETTINGS frame.

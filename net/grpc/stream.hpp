@@ -52,8 +52,8 @@ public:
   /// it is refused. Does none of this if the call is already finished.
   void on_headers_end();
   /// Buffers bytes of the request, and delivers the messages of a client stream that are complete. Ends the
-  /// call if the memory budget has no room, but always accepts up to 1 KiB, so that leases can be renewed.
-  /// The bytes of a finished call or a plain request are discarded.
+  /// call if a message is refused, or if the memory budget has no room and the call would hold more than 1
+  /// KiB, which is enough to renew leases. The bytes of a finished call or a plain request are discarded.
   void on_data(std::string_view bytes);
   /// Notes that the client sends no more. Delivers the one message of the request, or tells the handler of a
   /// client stream once that has taken all messages. A request that is cut off finishes the call with an
@@ -66,9 +66,11 @@ public:
   /// Ends the call if, at grpc_link::now, its grpc-timeout has passed or a part of its request is overdue
   /// (grpc_limits::message_timeout); neither applies to a request for a page. Also ends it if the client has
   /// not read for grpc_limits::write_timeout, but only if the call is finished or the memory budget is full.
-  /// The stream is abandoned if an answer is left unsent for that, or if the header fields are overdue.
+  /// The stream is reset without a status (abandon()) if the header fields are overdue, or if it has unsent
+  /// bytes when grpc-timeout or write_timeout ends it.
   void check_deadlines();
-  /// Ends the call with UNAVAILABLE if it may go on without a bound. Called when the node stops.
+  /// Ends the call with UNAVAILABLE if its header fields are complete and its method takes_any_time(). Called
+  /// when the node stops.
   void drain();
 
   std::int32_t id() const { return id_; }
@@ -82,7 +84,7 @@ public:
   /// Returns the final status of the call, or nothing while more messages may follow those that are queued.
   const std::optional<rpc_status>& status() const { return status_; }
   /// Returns whether the request is not a POST with gRPC's content type. Its answer is then plain HTTP,
-  /// without trailers.
+  /// without trailers. After on_headers_end(), a request with too large header fields counts as gRPC.
   bool is_plain() const { return !head_.is_grpc || !head_.is_post; }
   /// Returns the HTTP status and the content type of a plain answer. The body comes from take_output().
   const plain_page& page() const { return page_; }
@@ -122,7 +124,7 @@ private:
   void on_queued();
   /// Gives the handler a message from next_message(), decompressed if necessary. Finishes the call instead if
   /// decompression fails or the result does not fit in memory. Returns the bytes that the decompressed
-  /// message has added to `charge_`.
+  /// message has added to `charge_`: 0 if it was not compressed, or has at most 1 KiB.
   std::size_t deliver(std::string_view message, bool compressed);
   /// Creates the handler and gives it the one message of the request, once the request has ended. Finishes
   /// the call instead if the request has less or more than one message, or next_message() refuses it. The

@@ -101,7 +101,7 @@ protected:
     else
       socket_.read_some(boost::asio::buffer(&peeked_, 1), std::forward<Handler>(done), true);
   }
-  /// Writes all bytes. No buffer may be empty. With TLS each is a record and a system call of its own.
+  /// Writes all bytes. No buffer may be empty. With TLS each takes at least one record and one system call.
   template <class Handler>
   void write(std::span<const boost::asio::const_buffer> buffers, Handler&& done) {
     if (tls_)
@@ -111,7 +111,7 @@ protected:
   }
   /// Makes TCP acknowledge the received bytes at once, and not with the next answer. Costs one system call.
   void acknowledge_now();
-  /// Ends the open operations with operation_aborted.
+  /// Ends the operations that wait for the socket: their `done` is called later with operation_aborted.
   void cancel() { socket_.cancel(); }
   /// Closes the sending side. Go on reading until the client closes: closing a socket with unread bytes
   /// resets the connection, and a reset may destroy the last answer before the client has read it.

@@ -33,9 +33,9 @@ struct connection_id {
 };
 
 struct listener_options {
-  std::string protocol; ///< for messages: "HTTP"
-  std::string host;
-  std::uint16_t port = 0;                               ///< 0: any free one
+  std::string protocol;   ///< for messages: "HTTP"
+  std::string host;       ///< an IP address, or a name, of which the first IPv4 address is preferred
+  std::uint16_t port = 0; ///< 0: any free one
   std::shared_ptr<const tls_credentials> tls = nullptr; ///< null: no TLS
   /// The protocols for ALPN: a string literal with the preferred one first, such as "h2,http/1.1". A client
   /// that offers only other protocols is refused. Null: no ALPN.
@@ -59,10 +59,10 @@ struct listener_options {
 };
 
 struct listener_counters {
-  std::uint64_t accepted = 0;          ///< including those that were then refused
-  std::uint64_t refused = 0;           ///< connections beyond node_budget::connections_max
+  std::uint64_t accepted = 0;          ///< including those handed over to it, and those then refused
+  std::uint64_t refused = 0;           ///< beyond node_budget::connections_max, or not taken by epoll
   std::uint64_t timed_out = 0;         ///< connections that their protocol closed because of a time-out
-  std::uint64_t handshakes_failed = 0; ///< TLS handshakes, including clients that did not speak TLS
+  std::uint64_t handshakes_failed = 0; ///< includes clients without TLS, but none that closed without a word
   std::size_t connections = 0;         ///< open
 };
 

@@ -16,7 +16,8 @@ struct memory_budget {
 
   std::size_t used = 0;
   std::size_t max = 0; ///< the configured limit
-  /// If set, it returns the bytes that the node's memory allows at the moment, which may lower the limit.
+  /// If set, it returns the most that the node's memory allows `used` to be at the moment, which may lower
+  /// the limit.
   std::function<std::size_t()> room = {};
   /// If set, it returns whether the node can process large requests while so many bytes are in use in all.
   /// Unlike `room`, which always leaves a minimum for answers, it may allow nothing.
@@ -25,8 +26,8 @@ struct memory_budget {
   std::size_t limit() const { return room ? std::min(max, room()) : max; }
   bool full() const { return used >= limit(); }
   /// Adds `bytes` of a request to `used`; the caller subtracts them later. Returns false and counts nothing
-  /// if they do not fit, or if the request is large and `can_process` refuses. `earlier` is what was already
-  /// reserved for the same request.
+  /// if they do not fit, or if the request is large and `can_process` refuses. `earlier`, the bytes already
+  /// reserved for the same request, only counts towards large_request.
   bool reserve(std::size_t bytes, std::size_t earlier = 0) {
     if (!fits(bytes)) return false;
     if (earlier + bytes > large_request && can_process && !can_process(used + bytes)) return false;

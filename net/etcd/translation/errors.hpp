@@ -1,6 +1,7 @@
 #pragma once
 
-// Clients of etcd recognise errors by their text, so these match it to the letter.
+// Clients of etcd recognise errors by their text, so these match it to the letter. Only `busy`, `client_gone`
+// and `log_in_again` are troupe's own.
 
 #include "base/result.hpp"
 #include "command/request.hpp"
@@ -80,12 +81,13 @@ struct bad_request {
   rpc_status status;
 };
 
-/// Returns whether the same request may succeed at this node when the cluster is well again. That includes
-/// time-outs and unknown outcomes, after which a write may have been applied.
+/// Returns whether the refusal is no_leader, overloaded, not_ready, timed_out or outcome_unknown, so that the
+/// same request may soon succeed at this node. After outcome_unknown a write may have been applied.
 bool is_outage(const refusal& why);
 
-/// Returns etcd's error for a refusal. `from`, the credentials of the request, selects the error for an
-/// unauthenticated caller: an invalid token, a certificate that is not accepted, or no user at all.
+/// Returns the status for a refusal: etcd's error, except that invalid, not_possible and not_ready carry
+/// troupe's own `why.detail`. For an unauthenticated caller it depends on `from`, the request's credentials:
+/// errors::invalid_token with a token, else `why.detail` with a certificate's name, else errors::no_user.
 rpc_status status_of(const refusal& why, const credentials& from);
 /// Returns etcd's error for the outcome of a command, or one with troupe's own text if etcd has none.
 /// Precondition: the outcome is not a success.

@@ -27,13 +27,14 @@ private:
   bool renames_ = true;
 };
 
-/// Returns the range of keys that a permission of etcd covers. An empty `range_end` means the one key, and a
-/// zero byte as either bound of a range leaves that side open. Throws bad_request if the range is empty.
+/// Returns the range of keys that a permission of etcd covers. An empty `range_end` means the one key, and
+/// otherwise a bound that is a single zero byte leaves that side open. Throws bad_request if the range is
+/// empty.
 key_ranges::range permitted_keys(const std::string& key, const std::string& range_end);
 
-/// Adds the role's permissions for keys to the response, ascending by key. A range that may be both read and
-/// written appears once, as READWRITE. Permissions for the cluster are left out, since etcd has no form for
-/// them.
+/// Adds the role's permissions for keys to the response, ascending by key. A readable and a writable range
+/// with the same bounds appear as one, READWRITE. Permissions for the cluster are left out, since etcd has no
+/// form for them.
 void fill_permissions(etcdserverpb::AuthRoleGetResponse& to, const access_role& role);
 
 } // namespace troupe::net::etcd

@@ -37,8 +37,8 @@ constexpr lease_id lease_of(std::int64_t id) {
 }
 
 /// Returns the exclusive end of the range that etcd writes as `key` and `range_end`. An empty `range_end`
-/// means that one key. A zero byte means no upper bound, for which the result is empty. If `range_end` is not
-/// above `key`, returns `key`, which makes the range empty.
+/// means that one key. A single zero byte means no upper bound, for which the result is empty. If `range_end`
+/// is not above `key`, returns `key`, which makes the range empty.
 inline std::string end_of_range(const std::string& key, const std::string& range_end) {
   if (range_end.empty()) return {key.c_str(), key.size() + 1}; // with the zero byte
   if (range_end == std::string_view{"\0", 1}) return {};

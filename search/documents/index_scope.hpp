@@ -10,7 +10,8 @@
 
 namespace troupe::search {
 
-/// Which values are indexed. Other values are not found and take no memory.
+/// Which values are indexed. Other values are not found and take no memory, except that engine::put() keeps a
+/// value that is too long, without its words, if it has a vector.
 struct index_scope {
   std::vector<std::string> prefixes; ///< keys that begin with one of these; empty: all keys
   std::size_t value_bytes_max = std::size_t{1024} * 1024; ///< longer values are not indexed
@@ -20,7 +21,8 @@ struct index_scope {
   /// there is none.
   std::string synonyms_key;
 
-  /// Returns whether a value with this key, type and size is indexed.
+  /// Returns whether a value with this key, type and size is in the scope. It does not know whether the key's
+  /// collection is indexed.
   bool covers(std::string_view key, media_type type, std::size_t bytes) const {
     if (!synonyms_key.empty() && key == synonyms_key) return false;
     if (bytes > value_bytes_max || (type == media_type::text && !text_values) ||

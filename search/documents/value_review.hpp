@@ -1,8 +1,9 @@
 #pragma once
 
 // Warns writers of values that search will not find, although they probably expect it to. These are pure
-// functions. There is no warning for binary data, for what the writer declared to be bytes, or for the keys
-// and types that the scope leaves out.
+// functions. There is no warning for the keys and types that the scope leaves out. A value of type `bytes`
+// gets one only if it looks like text in another encoding than UTF-8, or is UTF-8 and was sent with the
+// Content-Type of a textual format.
 
 #include "command/write_warnings.hpp"
 #include "search/documents/index_scope.hpp"

@@ -7,9 +7,9 @@
 //
 // When the collections change, the former engines go on answering while new ones are filled, one at a time,
 // from the changes of the key space and from a scan of their prefix (a "rebuild"). A new engine takes over
-// when it is complete. It does so at once if the collection is not indexed or has no documents yet. Until all
-// have taken over, the prefixes of parts may lie within each other, and a key belongs to the part with the
-// longest matching prefix.
+// when it is complete. It does so at once if the collection is not indexed or if the one engine that covered
+// its prefix has no document with it. Until all have taken over, the prefixes of parts may lie within each
+// other, and a key belongs to the part with the longest matching prefix.
 
 #include "command/collection_table.hpp"
 #include "search/engine/engine.hpp"
@@ -36,7 +36,8 @@ struct catalog_part {
   std::optional<engine> index; ///< none if the collection is not indexed
   /// Prefixes that other parts have taken over. Their documents are hidden, and erased in the background.
   std::vector<std::string> foreign = {};
-  /// The keys of values that are too large to be indexed, and the key that holds the synonyms.
+  /// The keys of values that are longer than index_scope::value_bytes_max, and the key that holds the
+  /// synonyms.
   std::set<std::string, std::less<>> left_out = {};
   bool has_work = false; ///< merge_part() may have something to do
   bool is_lent = false;  ///< another thread may be changing it; see catalog::lend()
@@ -69,8 +70,9 @@ public:
   // These change the whole catalog.
 
   /// Switches to this table of collections, and begins a rebuild if one is needed. A collection that is not
-  /// indexed or has no documents gets its part at once, and a running rebuild that no longer fits is
-  /// abandoned. Settings that only concern searches take effect at once too. Does nothing if the table has
+  /// indexed gets its part at once, and so does one whose prefix lies within a single engine that has no
+  /// document with it. A running rebuild that no longer fits is abandoned. A part gets the new settings of
+  /// its collection at once if they are indexed_alike() with its former ones. Does nothing if the table has
   /// the current version. Call it before putting values that were read together with this table.
   void use(const collection_table& collections);
   /// Switches to this model of the cluster, and drops the vectors of the former one. Collections with a model
@@ -101,7 +103,8 @@ public:
   // These change only the parts that parts_changed_by() names for the key.
 
   /// Calls engine::put() on the part that owns the key, and on an engine that is being filled with it. Also
-  /// adds the key to catalog_part::left_out, or removes it from there. Only a catalog_loader passes `loaded`.
+  /// adds the key to catalog_part::left_out, or removes it from there. With `has_vector` a value that is too
+  /// large is stored anyway, without its words. Only a catalog_loader passes `loaded`.
   void put(std::string_view key, blob value, media_type type, revision_t mod_revision,
            bool has_vector = false, loaded_by_engine loaded = {});
   /// Erases the key from the part that owns it, from an engine that is being filled with it, and from

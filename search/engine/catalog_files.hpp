@@ -16,8 +16,8 @@ namespace troupe::search {
 /// be changed. The callback is optional.
 using part_entry = std::function<void(const part_set& next)>;
 
-/// Estimates what a restart would have to index again because it is not saved: bytes of text, or a number of
-/// vectors.
+/// Estimates what a restart would have to index again because it is not saved: bytes of text, or the number
+/// of times that the vectors of a value have changed.
 std::uint64_t unsaved(const catalog& from, index_kind of);
 /// Tells all engines that a save of this kind of index begins. Their text indexes reclaim no space until
 /// end_save().

@@ -10,7 +10,7 @@ namespace troupe::search {
 /// Answers a search as engine::search() does, in all engines that have some of its keys, and merges their
 /// hits. It looks up the vector for search_request::like itself, and passes a request with `matches_from` to
 /// list_matches(). Beside the refusals of an engine, the outcome may be bad_request with the `part`
-/// "collection", "like", "include_vectors", "near" or "box", with "mode" for a semantic search in a
+/// "collection", "like", "include_vectors", "near" or "box", with "mode" for a semantic search that names a
 /// collection without vectors, or with "filter" if that is too long for so many engines.
 search_result search_in(const catalog& from, const search_request& request,
                         const key_ranges* readable = nullptr, workspace* space = nullptr);

@@ -10,7 +10,7 @@ namespace troupe::search {
 /// Returns the settings of a collection's engine: those of the node, overridden by the collection's `own`.
 /// The vector settings stay those of the cluster's model, even if the collection has a model of its own. The
 /// engine has no key of synonyms. On a node without text search it still gets a text index, if the collection
-/// has vectors and rules, boosts or a tie-break.
+/// has vectors and also has a rule, a boost or a tie-break.
 engine_settings engine_settings_for(const collection_settings& own, const engine_settings& node);
 /// Returns whether both collections index their values in the same way, so that one engine fits both. The
 /// settings that it ignores take effect without a rebuild, as long as is_enough_for() holds.

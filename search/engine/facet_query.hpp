@@ -12,8 +12,9 @@ class facet_query {
 public:
   facet_query(std::string_view text, analyzer& words, pace pacing);
 
-  /// Returns whether each typed word begins a word of the value, or has the same stem as one. Differences in
-  /// spaces and apostrophes are ignored. A typed text without words must occur in the value literally.
+  /// Returns whether each typed word begins a word of the value, or has the same stem as one. A typed word
+  /// may run across spaces and apostrophes of the value. It is also enough that the typed words, joined,
+  /// begin the joined words of the value. A typed text without words must occur in the value literally.
   bool operator()(std::string_view value);
 
 private:

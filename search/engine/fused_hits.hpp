@@ -19,7 +19,8 @@ struct fused_hits {
 
   /// Returns the first `depth` hits among these slots, by score or by the sort keys of the request. It serves
   /// as a hit_finder. By score, it leaves out values that are neither similar enough, nor found by their
-  /// words, nor pinned.
+  /// words, nor pinned. If the score is among the sort keys, only the best 2,000 get theirs, and the others
+  /// get 0.
   hit_list first(const slot_set& among, std::size_t depth) const;
 
   const search_plan& plan;
@@ -27,9 +28,11 @@ struct fused_hits {
   vector_probe query;   ///< the query vector, prepared for comparisons
   slot_set with_vector; ///< the documents that pass the filter and have a vector
   fusion scores;
-  slot_set by_words; ///< the documents that are hits at any similarity: text matches and pinned ones
+  /// The documents that are hits at any similarity: the pinned ones, and fusion::some or, with
+  /// planned_query::needs_all_words, fusion::all.
+  slot_set by_words;
   /// Only with search_request::explain: the ranks of documents by words and by meaning, from 1; 0 if
-  /// unranked.
+  /// unranked. Ranks end at 1,000, or at the end of the page if that is later.
   absl::flat_hash_map<doc_id, std::pair<std::uint32_t, std::uint32_t>> ranks;
 };
 

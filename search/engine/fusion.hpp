@@ -51,7 +51,8 @@ public:
   /// the shares for words and for meaning, plus a lead for an exact match.
   double score_of(const evidence& e) const;
 
-  /// The documents that pass the filter and have at least the word_match of that name.
+  /// The documents that pass the filter and have at least the word_match of that name. In the query language
+  /// `exact` is empty, and so is `all` if the outermost operator is OR.
   slot_set some, all, exact;
 
 private:

@@ -11,7 +11,7 @@ namespace troupe::search {
 void set_order_values(ranked_hit& r);
 /// Returns whether `a` comes before `b`. Both need set_order_values(). `same_keys` says that all engines have
 /// the same tie-break; otherwise tie-breaks are ignored. Between text hits of different engines that are
-/// ordered by score, having all words and needing fewer corrections count before the score.
+/// ordered by score, not being ranked_hit::is_partial and needing fewer corrections count before the score.
 bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys = true);
 /// Returns the first `depth` of these slots, ordered by the plan's sort keys and then by key. `scored` has
 /// the scores, in the order of their slots; a document that it lacks scores 0.

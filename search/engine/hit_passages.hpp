@@ -13,8 +13,9 @@ namespace troupe::search {
 std::vector<search_passage> best_passages(const search_plan& p, doc_id d, const meaning_scale* scale);
 
 /// Returns these passages with their texts, each cut into one piece for each field that it covers. Offsets
-/// then refer to the text of the field. `parts` comes from embeddable_parts(). A passage that covers none of
-/// them is returned without text. The list ends before it would exceed limits::search_answer_bytes_max.
+/// then refer to the strings of the field, joined by embedded_separator. `parts` comes from
+/// embeddable_parts(). A passage that covers none of them is returned without text. The list ends before it
+/// would exceed limits::search_answer_bytes_max.
 std::vector<search_passage> passages_with_text(std::span<const search_passage> best,
                                                std::vector<text_part> parts);
 

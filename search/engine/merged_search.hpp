@@ -20,14 +20,15 @@ struct search_source {
 };
 
 /// Answers the request as engine::search() does, from all sources together. Each engine scores words by its
-/// own statistics. If one refuses the request, that is the answer. Modifies the requests of the sources.
+/// own statistics. With `distinct`, totals and facets count a group once for each engine that has members of
+/// it. If an engine refuses the request, that is the answer. Modifies the requests of the sources.
 /// Precondition: there is at least one source.
 search_result merged_search(const search_request& request, std::span<search_source> sources,
                             workspace& space);
 
-/// Returns a function that tells whether any of these engines knows the word at a given byte offset of the
-/// query, so that the others do not correct it as a typo. The function asks the engines when it is first
-/// called. The arguments must outlive it.
+/// Returns a function that tells whether any of these engines knows the word that begins at a given byte
+/// offset of the query, so that the others do not correct it as a typo. The function asks the engines when it
+/// is first called. The arguments must outlive it.
 known_elsewhere known_in(std::span<const search_source> sources, workspace& space);
 
 } // namespace troupe::search

@@ -16,7 +16,7 @@ struct misspelt_comparison {
   };
   cause why;
   bool widens = false;              ///< It was meant to exclude values, and excludes none.
-  std::string text;                 ///< A message that names the comparison, and the spelling that matches.
+  std::string text;                 ///< A message that names the comparison, and says what is wrong.
   const query_node* node = nullptr; ///< Points into the filter.
 };
 

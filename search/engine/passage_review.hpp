@@ -27,14 +27,15 @@ public:
   /// the passages that have been found.
   static constexpr std::size_t split_bytes_max = 128 << 10;
 
+  /// Without `cluster_has_model`, only the values of collections with a model of their own are reviewed.
   passage_review(const index_scope& scope, const passages_by_model& models, collection_table collections,
                  bool cluster_has_model)
       : scope_(&scope), models_(&models), collections_(std::move(collections)),
         cluster_has_model_(cluster_has_model) {}
 
   /// Returns a warning if the text of the value needs more than limits::passages_max passages, so that its
-  /// end is not embedded. Returns nothing if it fits, if the nodes do not embed it, or if its model is
-  /// unknown.
+  /// end is not embedded. Returns nothing if it fits, if the nodes do not embed it, or if its model is not in
+  /// `models`.
   std::optional<value_warning> warning_about(const put_operation& put);
 
 private:

@@ -29,9 +29,9 @@ saved_text_origin read_origin(block_reader& in);
 result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::string& path);
 
 /// Checks that a new file of about `bytes` at `path` leaves `others_bytes` free for other files, and 256 MiB
-/// more. Removes the former file at `path` if only that makes enough room. If less than `others_bytes` plus
-/// 256 MiB is free already, it removes the former file even if it then fails. errc::disk_full: there is no
-/// room. Errors of the file system are passed on.
+/// more. Removes the former file at `path` if there is enough room without it, but not with it. If less than
+/// `others_bytes` plus 256 MiB is free already, it removes the former file even if it then fails.
+/// errc::disk_full: there is no room. Errors of the file system are passed on.
 result<void> make_room_for_index_file(file_system& disk, const std::string& path, std::uint64_t bytes,
                                       std::uint64_t others_bytes);
 

@@ -9,8 +9,9 @@
 
 namespace troupe::search {
 
-/// One engine as one request sees it. Words, statistics and synonyms that are read through it tell nothing of
-/// keys that the caller may not read. It refers to its arguments, and is valid until the engine changes.
+/// One engine as one request sees it. view(), known() and the queries that it parses tell nothing of keys
+/// that the caller may not read; `index`, `vectors`, inverted() and slots() are not restricted. It refers to
+/// its arguments, and is valid until the engine changes.
 class search_context {
 public:
   /// `keys` are those that the caller may read; null allows all. `elsewhere` is null unless other engines

@@ -16,7 +16,8 @@ const T* or_null(const std::optional<T>& value) {
   return value ? &*value : nullptr;
 }
 
-/// The parsed query. "Plain" and "hybrid" mark the members that are set only for that syntax or mode.
+/// The parsed query. "Plain" marks the members that are set only for the plain syntax, and "plain and hybrid"
+/// those that need the hybrid mode as well.
 struct planned_query {
   /// What is matched and scored. In a semantic search it serves only rules and highlights, and may be none.
   std::optional<query_node> tree;
@@ -53,8 +54,10 @@ struct planned_filter {
 };
 
 struct planned_order {
-  std::vector<sort_key> asked;       ///< the sort keys of the request; empty: by score
-  std::vector<sort_key> keys;        ///< the same, followed by the tie-break; empty: by score alone
+  std::vector<sort_key> asked; ///< the sort keys of the request; empty: by score
+  /// `asked`, or the score if that is empty, followed by the tie-break. Without a tie-break it equals
+  /// `asked`.
+  std::vector<sort_key> keys;
   std::optional<collation> alphabet; ///< orders strings; none: the default order
 
   /// Returns whether the order depends on scores, so that they have to be computed.
@@ -99,14 +102,18 @@ struct ranked_hit {
   const search_plan* plan = nullptr; ///< the plan of the engine that has found this hit
   doc_id doc = 0;
   bool has_vector = false; ///< its vector was compared with the query
-  bool is_partial = false; ///< it lacks some words, and so follows other engines' hits that have all
+  /// It lacks some words, and so follows other engines' hits that have all. Only merged_search() sets it, in
+  /// a text search without boosts.
+  bool is_partial = false;
   double score = 0;
   double text_score = 0;
   double vector_score = 0;
   std::uint32_t text_rank = 0;
   std::uint32_t vector_rank = 0;
   std::uint32_t passage = 0;
-  std::uint32_t pin = 0;                     ///< its rank among the pinned hits, from 1; 0: not pinned
+  /// Its rank among the pinned hits, from 1. It is 0 if the hit is not pinned, or if the first sort key of
+  /// the request is not the score.
+  std::uint32_t pin = 0;
   std::vector<sort_value> order_values = {}; ///< for each of planned_order::keys
 };
 using hit_list = std::vector<ranked_hit>;

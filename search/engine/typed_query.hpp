@@ -27,7 +27,7 @@ struct query_context {
 };
 
 /// A plain query, as somebody has typed it. The constructor does all the interpretation. Its arguments must
-/// outlive the object.
+/// outlive the object. Below, documents are only those that `view` shows.
 class typed_query {
 public:
   /// Interprets the query. Without search_request::typos no word is corrected, joined with its neighbours or
@@ -36,23 +36,25 @@ public:
   typed_query(const search_request& request, const text_index& index, analyzer& words, const index_view& view,
               const query_context& context);
 
-  /// Returns a node for each word, which also matches the word's alternatives. Returns none if the query has
-  /// neither letters nor digits.
+  /// Returns a node for each different word, at most plain_words_max, which also matches the word's
+  /// alternatives. Stop words are included, unless analyzer_settings::stop_words is set and the query has
+  /// other words. Returns none if the query has no letter, digit or emoji.
   std::vector<query_node> words() const;
   /// Returns whether the query has a word that is not a stop word.
   bool has_content_words() const { return has_other_words_; }
-  /// Returns those of words() that are enough for a partial match; see makes_partial_match().
+  /// Returns those of words() that are each enough for a partial match; see makes_partial_match().
   std::vector<query_node> content_words() const;
   /// Returns content_words() without the words and synonyms that most documents have, because those do not
   /// tell documents apart. An unfinished word is not checked for that.
   std::vector<query_node> telling_words() const;
   /// Returns a node of type `whole`, which matches values in which a whole text equals the query. Its
-  /// children are the ways to read the query; only those whose words documents have, and with corrected words
-  /// only if `with_corrections`. It has none if the query has more than short_texts::words_max words.
+  /// children are the ways to read the query: each word as typed if a document has it, and also joined, split
+  /// or unfinished, and corrected only if `with_corrections`. It has none if the query has more than
+  /// short_texts::words_max words.
   query_node whole_texts(bool with_corrections) const;
   /// Returns the words that were corrected, in the order of the text.
   const std::vector<mistyped_word>& mistyped() const { return mistyped_; }
-  /// Returns the byte offsets in the query of the words that need no correction in this index.
+  /// Returns the byte offsets in the query at which those words begin that need no correction in this index.
   const std::vector<std::uint32_t>& known() const { return known_; }
 
 private:

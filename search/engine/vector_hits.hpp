@@ -25,7 +25,7 @@ inline bool wants_relevant(const search_request& request) {
 struct nearest_values {
   doc_set candidates;             ///< the documents that pass the filter and have a vector
   std::vector<vector_hit> hits;   ///< the nearest of them, best first, also if they are below the floor
-  double ceiling = 0;             ///< the other candidates are no more similar
+  double ceiling = 0;             ///< the least similarity found; the others are taken not to exceed it
   double floor = -HUGE_VAL;       ///< the least similarity that makes a hit
   std::optional<doc_set> similar; ///< the candidates that reach the floor; none without a floor
   bool is_cut = false;            ///< `similar` may be incomplete, because counting was cut short

@@ -15,10 +15,10 @@ std::vector<std::string> request_warnings(const search_plan& p);
 /// the plan has a filter.
 std::vector<std::string> filter_mistakes(const search_plan& p);
 /// Returns advice for a compared string that looks like the syntax of another query language, such as
-/// `red|blue` or `Spi*`, or that has an unclosed quotation mark. Returns an empty text for other strings.
+/// `red|blue` or `Spi*`, or that begins with a quotation mark. Returns an empty text for other strings.
 std::string_view advice_for_string(std::string_view text);
-/// Warns of comparisons in the filter or the query that spell a value differently from the data of all these
-/// engines; see misspelt_comparisons(). Precondition: `plans` is not empty.
+/// Warns of comparisons, in the filter or in a query that is not plain, that spell a value differently from
+/// the data of all these engines; see misspelt_comparisons(). Precondition: `plans` is not empty.
 std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing);
 /// Warns where the hits are not those that the words suggest: partial matches are sorted among complete ones,
 /// some matches lack a stop word, or only a filter would find what was typed. Also warns of a filter that

@@ -26,8 +26,8 @@ public:
   result<filter> parse(std::string text);
   /// Returns whether the value passes the filter, with the language and fields of its collection. Parses the
   /// filter for that language on first use, and stores the tree in `wanted`. If that fails, the tree for the
-  /// node's language is used. A value is recognised by its key and mod revision, and may then not be read
-  /// again. Precondition: parse() of this object has made `wanted`.
+  /// node's language is used. The analysis of a recent value is reused for one with the same key and mod
+  /// revision, whatever its bytes are. Precondition: parse() of this object has made `wanted`.
   bool matches(filter& wanted, const key_value& value);
   /// Returns how many values it has analysed so far.
   std::uint64_t analysed() const;

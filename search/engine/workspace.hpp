@@ -12,7 +12,8 @@
 
 namespace troupe::search {
 
-/// Serves one search at a time, in any number of engines. What it has cached never changes a result.
+/// Serves one search at a time, in any number of engines. What it has cached never changes a result, provided
+/// that begin_page() is called for each page.
 class workspace {
 public:
   /// The parsed `query` that add_highlights() marks, kept from one hit to the next until begin_page(). The

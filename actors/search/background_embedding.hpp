@@ -1,6 +1,6 @@
 #pragma once
 
-// On the leader, sets the cluster's embedding model and embeds the committed values that have no vector yet:
+// On the leader, proposes one configured model, and embeds the committed values that wait for its vectors:
 // oldest first, one batch at a time, proposed through the log as stored embeddings. The list of these values
 // is replicated state, so a new leader continues where the old one stopped.
 
@@ -56,7 +56,8 @@ private:
   void on_share_embedded(open_batch& batch, const std::vector<std::size_t>& places, embedded_texts& made);
   /// Proposes the outcomes of a batch: vectors, that a value has nothing to embed, or that it is_given_up().
   /// The other values are tried again later. Ends the batch if there is nothing to propose. `attempts` has
-  /// one element for each value.
+  /// one element for each value. `outage`: a worker has reported one. `seconds` is the time that embedding
+  /// took, for embedder_options::report.
   void on_embedded(const std::vector<key_value>& values, const std::vector<embedding_attempt>& attempts,
                    bool outage, double seconds);
   /// Records an attempt that gave the value no vector, and returns whether the value is to be marked as
@@ -66,7 +67,8 @@ private:
   /// Sends a command to the Raft actor, as the open proposal. The answer comes to answered().
   void propose(decltype(command::body) what);
 
-  /// Reads the clock, because the last tick may be a second old. Does nothing if own ticks are turned off.
+  /// Advances `pace_` to the present time, because the last tick may be a second old. Does nothing if own
+  /// ticks are turned off.
   void note_time();
   /// Ends the batch. A tick begins the next one, once the pause is over. With a worker, schedules such a tick
   /// if embedding_pace::next_own_tick() asks for one.

@@ -29,6 +29,7 @@ public:
 
   /// Adds a change to the open group, where it replaces an earlier change of the same key. Opens a group if
   /// none is open. `before` is the progress of the index without this change; a group keeps the oldest one.
+  /// The group also holds the ticket `of`, unless that is null.
   void add(storage::key_change change, const earlier_progress& before, const ticket& of = {});
   /// Closes the open group, which now has all changes up to the log index `upto`. Does nothing if no group is
   /// open. Merges the group into the previous one if both are small, and the previous one has not begun and

@@ -9,7 +9,8 @@
 namespace troupe {
 
 struct embedder_options {
-  /// The model that the configuration file names. The leader makes it the cluster's model.
+  /// The model that the configuration file names. Unless model_keeper objects, the leader makes it the
+  /// cluster's model or, if it has an alias, that of the collections which name the alias.
   embedding_model model;
   /// Whether this model may replace vectors that clients brought or a later version of itself, and whether
   /// provider `none` may replace a model.
@@ -25,30 +26,32 @@ struct embedder_options {
   std::size_t batch_values = 16;
   /// The most bytes of values in one batch, scaled likewise. A single larger value is a batch of its own.
   std::size_t batch_bytes = std::size_t{256} << 10;
-  /// The most parallel requests into which a batch is divided. The batch grows by the same factor.
+  /// The most parallel requests into which a batch is divided. See embedding_pace::threads().
   std::size_t threads = 1;
-  /// A value that was tried alone and refused this many times is marked as failed.
+  /// A value that the model has refused this many times under one leader is marked as failed.
   unsigned tries_max = 5;
   std::int64_t pause_ms = 1'000; ///< after an outage, a refusal, or a batch that was not applied
   /// The most writes that may wait for their vectors before they are proposed (`embed=sync`).
   std::size_t sync_writes_max = 1'024;
-  std::size_t sync_bytes_max = std::size_t{32} << 20; ///< commands and texts of all these writes
-  std::size_t sync_texts_max = 256;                   ///< texts to embed in one such write
+  /// The most bytes of all these writes. Each counts twice the size of its command, to cover its texts.
+  std::size_t sync_bytes_max = std::size_t{32} << 20;
+  /// The most values with a text to embed in one such write, including those whose vectors are reused.
+  std::size_t sync_texts_max = 256;
   /// Such a write is refused if its command, with the vectors, is larger than this.
   std::size_t command_bytes_max = limits::command_bytes_max;
   /// Returns the node's steady clock in milliseconds. If it is null, the time is that of the last tick.
   std::function<std::int64_t()> now_ms = {};
-  /// While values wait, the embedder sends itself ticks with at least this interval, so that one tick a
-  /// second from outside is enough. 0: it sends none. Any other value needs `now_ms`.
+  /// While values wait, the embedder sends itself ticks, at most one in this time, so that one tick a second
+  /// from outside is enough. 0: it sends none. Any other value needs `now_ms`.
   std::int64_t own_tick_ms = 0;
-  /// Is called after each batch with the numbers of values that were embedded and that were marked as failed,
-  /// and with its duration. Must not block.
+  /// Is called when the workers have answered a whole batch, before that is proposed. Gets the numbers of
+  /// values that were embedded and that were given up, and the time that embedding took. Must not block.
   std::function<void(std::uint64_t embedded, std::uint64_t failed, double seconds)> report =
       [](std::uint64_t, std::uint64_t, double) {};
   /// The workers that embed writes before they are proposed, one for each model. The embedder adds the one
-  /// for `model`.
+  /// for `model`, if it has one.
   std::vector<model_worker> write_workers = {};
-  std::string model_advice = {}; ///< appended to the refusal of a write that lacks a model
+  std::string model_advice = {}; ///< appended to the refusal of a write without a model, if `model` is none
 };
 
 } // namespace troupe

@@ -40,17 +40,17 @@ public:
   }
   /// Notes the rest that a worker asks for after its part of a batch. The longest one counts.
   void rest_for(std::int64_t ms) { rest_ms_ = std::max(rest_ms_, ms); }
-  /// Halves threads() if there were writes and a worker has asked for a rest. Otherwise adds one thread, up
-  /// to the number in the options.
+  /// Halves threads(), rounding up, if there were writes and a worker has asked for a rest. Otherwise adds
+  /// one thread, up to the number in the options.
   void batch_ended() {
     threads_ = are_writes_ && rest_ms_ > 0 ? (threads_ + 1) / 2 : std::min(threads_ + 1, options_.threads);
   }
 
-  /// Returns into how many parallel requests the next batch is divided. That starts at 1, and stays below the
-  /// number in the options while writes need the cores.
+  /// Returns into how many parallel requests the next batch is divided. That starts at 1, and batch_ended()
+  /// changes it.
   std::size_t threads() const { return threads_; }
-  /// Returns the factor on the batch size of the options. Between two batches all threads wait for the log,
-  /// so batches of several threads are larger while there are no writes to give way to.
+  /// Returns the factor on the batch size of the options: threads(), or four times that if there are several
+  /// and gives_way() last saw no writes. All threads wait for the log between two batches, so large ones pay.
   std::size_t batch_scale() const {
     constexpr std::size_t without_writes = 4;
     return threads_ * (are_writes_ || threads_ == 1 ? 1 : without_writes);

@@ -27,8 +27,8 @@ class index_backlog {
 public:
   /// A log index at which all queues that one search reads stop, so that the search sees the state of one
   /// moment. Stopping holds up the other searches of these queues. So is_whole() first only notes the point,
-  /// and enforces one only if the backlog does not end by itself. It is enforced as long as the object
-  /// exists.
+  /// and enforces one only if the backlog does not end by itself. It is then enforced until the object is
+  /// destroyed, or until keys are lost or compared.
   struct meeting_point {
     key_ranges keys; ///< the keys that the search reads
     index_t at;
@@ -43,7 +43,8 @@ public:
   // What the key space has reported.
 
   /// Switches to these collections; call it when they or the model have changed. A queued change makes its
-  /// key lost if it belongs into another queue now, or if it has a stored embedding and is_outdated(key).
+  /// key lost if it belongs into another queue now, or if it has a stored embedding and is_outdated(key). The
+  /// keys between two such keys of one collection, or of one gap between collections, are lost too.
   void use(collection_table collections, const std::function<bool(std::string_view)>& is_outdated);
   /// Drops all queues and marks all keys as lost. Call it when any key may have changed.
   void lose_all();
@@ -51,13 +52,14 @@ public:
   /// queues until backlog_limits::bytes_max is kept, unless there is a ticket: that marks the portion of a
   /// scan, which would only be fetched again.
   void add(std::vector<storage::key_change> changes, const change_queue::ticket& of = {});
-  /// Adds the present state of all keys of a range that the key space or the index has. The range is then no
-  /// longer lost. Cancels all meetings.
+  /// Ends the loss of the range `keys`, and queues `states` with the ticket `of`. `states` has the present
+  /// value of each key of the range, and a deletion for each key there that only the index has. Cancels all
+  /// meetings.
   void add_compared(const key_ranges::range& keys, std::vector<storage::key_change> states,
                     const change_queue::ticket& of);
-  /// Lowers the vector revisions of fetched() to at most these, because later values may wait for their
-  /// vectors again, as after a change of the model. Never raises one. A model that `by_model` does not name
-  /// keeps its entry in index_progress::by_model.
+  /// Lowers index_progress::vectors of fetched() to `of_all`, and each model's revision to that in
+  /// `by_model`, because later values may wait for their vectors again, as after a change of the model. Never
+  /// raises one. A model that `by_model` does not name keeps its entry in index_progress::by_model.
   void limit_vectors(revision_t of_all, const storage::vector_revisions& by_model);
   /// Closes the open groups, so that take() can return their changes, and sets fetched() to `reached`. Call
   /// it when all changes up to there have been added.
@@ -115,7 +117,8 @@ public:
   /// Returns the queues whose writers have to slow down, ascending: those that have reached
   /// backlog_limits::congested_bytes, and those in which a lost range begins.
   std::vector<std::string> congested() const;
-  /// Returns the keys that belong to these queues. Precondition: the names are ascending.
+  /// Returns the keys that belong to these queues, with the key of the synonyms placed like any other.
+  /// Precondition: the names are ascending.
   key_ranges keys_of(const std::vector<std::string>& queues) const;
 
 private:

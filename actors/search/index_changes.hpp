@@ -18,7 +18,8 @@ struct index_changes {
   /// Applies the changes to the index, and moves their values out of them. Without a loader, a value that is
   /// indexed at the same mod revision is not indexed again, but goes through catalog::drop_client_vectors()
   /// if the change has no embedding. Vectors that cannot be added are logged and left out. Returns false if
-  /// the memory has run out; only some of the changes are applied then.
+  /// the memory has run out or a snapshot needs it; the remaining changes are then not applied. Throws
+  /// unreadable_value if a value or its vectors cannot be read from the disk.
   bool put_all(std::span<storage::key_change> changes) const;
 };
 

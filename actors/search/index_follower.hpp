@@ -32,9 +32,9 @@ public:
   /// Replaces the index with an empty one and begins to build it, from the saved files if they can be used.
   /// Answers to earlier requests are ignored from now on.
   void start();
-  /// Does what is due by time: starts over after a failure, ends a rest, or stops waiting for the log.
-  /// `searches_wait` says whether searches wait for the index; that shortens the wait for the log, and counts
-  /// as note_search().
+  /// Does what is due by time: starts over after a failure, ends a rest, or stops waiting for a log that has
+  /// not advanced for five minutes. `searches_wait` says whether searches wait for the index; that shortens
+  /// this time to three seconds, and counts as note_search().
   void on_tick(bool searches_wait);
   /// Pulls changes if the follower is idle, drops the indexes if a snapshot needs their memory, and rebuilds
   /// them when a shortage of memory is over. Call it about once a second.
@@ -46,7 +46,7 @@ public:
   void note_access(const storage::access_table& access);
 
   /// Returns whether the pull with which a search has ended a rest is still unanswered. Even stale searches
-  /// wait for that pull.
+  /// wait for that pull, unless they have a cursor.
   bool is_refreshing() const;
   /// Returns whether the index is still being compared with a snapshot that has replaced the state.
   bool follows_snapshot() const { return context_.progress.applied < marks_.snapshot; }
@@ -109,14 +109,14 @@ private:
   /// the initial scan.
   void end_wait_for_log(bool has_file, const storage::change_batch& position);
   /// Has the saver load the text index with the collections of `position`, and then begins the initial scan.
-  /// That goes without the file if that is too large or cannot be read. Gives up the indexes if the memory
-  /// runs out meanwhile.
+  /// If the file does not fit into the memory or cannot be read, it is removed, and the scan indexes all
+  /// values. Gives up the indexes if the memory runs out meanwhile.
   void load_text(const storage::change_batch& position);
   /// Logs `why`, removes the saved text index, and builds the index from nothing.
   void scan_without_file(const std::string& why);
   /// Begins the initial scan: opens a read view, takes over its model and collections, and loads the saved
-  /// vector graph. `from_file` has the loaded text index, or is null. No values are read if the index keeps
-  /// no documents. Calls fail() if too many read views are open.
+  /// vector graph if the index keeps vectors. `from_file` has the loaded text index, or is null. No values
+  /// are read if the index keeps no documents. Calls fail() if too many read views are open.
   void open_view(std::shared_ptr<search::catalog_loader> from_file);
   /// Indexes the remaining values of the read view, a batch at a time, then closes it and calls end_scan().
   /// Gives up the indexes if the memory runs out, and fails if the view has expired.

@@ -55,7 +55,8 @@ public:
   static constexpr std::size_t passing_turns_max = 16;
   static constexpr std::size_t waiting_max = 4'096;
 
-  /// `threads`: how many first turns run at a time, and how many further ones.
+  /// `threads` is the most searches in their first turn. A paused search goes on only while fewer searches
+  /// than that run, or while no slow one does.
   explicit index_gate(std::size_t threads) : threads_(threads) {}
 
   /// Returns the number of searches that wait to begin, or to begin again.
@@ -69,9 +70,10 @@ public:
   reader add_saver(std::function<bool()> is_wanted, part_set parts = part_set::all());
   /// Opens a writer, which keeps all others out of these parts until end(). Call this from a change of them.
   reader add_writer(part_set parts);
-  /// Calls `action` when nobody reads these parts and the earlier searches of them have run, which may be at
-  /// once. Earlier searches of other parts begin first, unless they are held up themselves. A saver between
-  /// two turns does not count as reading. A change does not wait for one of other parts.
+  /// Calls `action` when nobody reads or writes these parts, which may be at once. A saver between two turns
+  /// does not count as reading. Earlier searches of these parts run first, and those of other parts begin
+  /// first, except those that are held up themselves or wait to begin again. Changes of different parts do
+  /// not wait for each other.
   void change(std::function<void()> action, changed_parts parts = part_set::all);
   /// Queues a change of all parts, like change(). But a slow search whose parts it spares stays open, and
   /// only pauses between two turns.
@@ -79,9 +81,9 @@ public:
 
   /// Pauses a reader that has used up its turn, and calls answer(true) when it may go on. answer(false) means
   /// that it has to give up: it is no longer wanted, too many searches are slow, it may not pass a change any
-  /// longer, or it is a search and the gate is closed. The saver may name other parts for its next turns.
-  /// After false the reader is still open, until end() or repeat(). Precondition: `who` is an open search or
-  /// saver, and is not paused.
+  /// longer, or it is a search and the gate is closed. The answer may come at once. With `parts`, the saver
+  /// names those that it reads from now on. After false the reader is still open, until end() or repeat().
+  /// Precondition: `who` is an open search or saver, and is not paused.
   void next_turn(reader who, std::function<void(bool)> answer, std::optional<part_set> parts = {});
   /// Removes a reader that has finished or given up, and lets in what has waited for it. Precondition: it is
   /// open, and does not wait for the answer of next_turn().

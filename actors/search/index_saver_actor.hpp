@@ -9,8 +9,8 @@
 
 namespace troupe {
 
-/// Asks the saver to write one index to its file. The text index is written in turns, between which it
-/// changes. The vector graph of each collection takes one long turn.
+/// Asks the saver to write one index to its file. The text index is written in turns, between which the
+/// indexer may change it. The vector graph of each collection takes one long turn.
 struct save_index {
   std::uint64_t reader = 0; ///< the job's index_gate::reader, for turn_request
   std::shared_ptr<const search::catalog> index;
@@ -42,8 +42,8 @@ struct index_saver_state {
 };
 using index_saver_pointer = index_saver_actor::stateful_pointer<index_saver_state>;
 
-/// Returns the behavior of the saver, which asks `indexer` for its turns. Precondition: the options have a
-/// file system.
+/// Returns the behavior of the saver, which asks `indexer` for its turns. If it meets an unreadable_value, it
+/// has the supervisor stop the node. Precondition: the options have a file system.
 index_saver_actor::behavior_type index_saver_behavior(index_saver_pointer self,
                                                       const std::shared_ptr<const indexer_options>& options,
                                                       const indexer_actor& indexer);

@@ -26,7 +26,8 @@ public:
   struct handlers {
     /// Is called when a group of changes, or the portion of a scan, has been indexed.
     std::function<void()> indexed;
-    /// Is called when a step has run out of memory. The index then lacks changes, and has to be given up.
+    /// Is called when a step has run out of memory, or a snapshot needs that. The index then lacks changes,
+    /// and has to be given up.
     std::function<void()> out_of_memory;
   };
 
@@ -34,7 +35,7 @@ public:
   index_updates(indexer_context& context, handlers on);
 
   /// Replaces the backlog with an empty one, for an index that has all changes up to `reached`. Steps that
-  /// are on their way are dropped.
+  /// are on their way are dropped. With a memory limit, the backlog may take at most a sixteenth of that.
   void reset(index_progress reached);
   /// Adapts the backlog to the collections and the model that the index has just got; see
   /// index_backlog::use(). Also does what rebuild_changed() does. Call it from a change of the whole index.
@@ -48,9 +49,9 @@ public:
   /// Returns whether add() has to wait, because comparing the lost keys of `scan` would read a part that the
   /// index worker is changing.
   bool must_wait(const std::optional<planned_scan>& scan) const;
-  /// Moves the changes of a batch into the backlog, and also the values that `scan` has asked for. If the
-  /// batch is `behind`, all keys are lost. They are not indexed before close(). Precondition: must_wait(scan)
-  /// is false.
+  /// Moves the changes of a batch into the backlog, and also the values that `scan` has asked for. None of
+  /// them is indexed before close(). If the batch is `behind`, all keys are first marked as lost.
+  /// Precondition: must_wait(scan) is false.
   void add(storage::change_batch& batch, const std::optional<planned_scan>& scan);
   /// Declares that the batches so far have all changes up to `reached`, and begins to index the queues that
   /// are ready. Queues of up to indexer_options::step_bytes in total go to the gate at once, the others

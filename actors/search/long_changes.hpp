@@ -21,7 +21,7 @@ public:
 
   /// Has the index worker call `work`, which may use only these parts and what it owns. Afterwards the
   /// indexer calls `then`, before the gate lets anyone else into the parts. Call it from a change of these
-  /// parts.
+  /// parts. If `work` throws unreadable_value, the supervisor stops the node.
   void run(const std::shared_ptr<search::catalog>& index, const search::part_set& parts,
            std::function<void(search::catalog&)> work, callback then);
   /// Calls `begin` when the worker is idle and the earlier callers have had their turn, which may be at once.

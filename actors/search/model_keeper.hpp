@@ -28,7 +28,8 @@ public:
     agrees_ = false;
   }
 
-  // These are as compare_with() has last seen them.
+  // These are as compare_with() has last seen them. For a model with an alias, id() is
+  // storage::embedded_by().
   model_id id() const { return id_; }
   const collection_table& collections() const { return collections_; }
   /// Returns whether storage may hold the next request for values until there is one. The first request must
@@ -40,9 +41,9 @@ public:
   }
 
 private:
-  /// Returns whether the cluster's model `now` has to stay, and logs why. Without embedder_options::replace
-  /// it stays if it is a later version of the configured model, if its vectors come from clients, or if the
-  /// configuration has no model.
+  /// Returns whether the cluster's model `now` has to stay, and logs why at most once a minute. Without
+  /// embedder_options::replace it stays if it is a later version of the configured model, if its vectors come
+  /// from clients, or if the configuration would leave the cluster without a model.
   bool must_keep(const embedding_model& now, std::int64_t now_ms);
   /// Logs, at most once a minute, that the model needs a higher feature level than `level`. Every new cluster
   /// passes through the lower levels, so the first line is no warning.

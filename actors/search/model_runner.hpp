@@ -12,16 +12,16 @@
 namespace troupe {
 
 struct embed_worker_options {
-  /// Creates the model, on the thread that runs it, when the first text arrives. On an error the text is
-  /// answered as unavailable, and the next text tries again.
+  /// Creates the model, on the thread that runs it, when the first text arrives. An error counts as an
+  /// outage, and the first text after `retry_after_ms` tries again.
   std::function<result<std::unique_ptr<search::embedder>>()> make;
   /// Is called once on each thread that runs the model, before anything else, to set its priority.
   std::function<void()> on_thread = [] {};
   /// Returns the node's steady clock in milliseconds. If it is null, deadlines and retry_after_ms are
   /// ignored.
   std::function<std::int64_t()> now_ms = {};
-  /// Returns how long the calling thread has worked, in milliseconds. If it is null, the worker never asks
-  /// for a rest.
+  /// Returns the CPU time of the calling thread, in milliseconds. If it or `now_ms` is null, the worker never
+  /// asks for a rest.
   std::function<std::int64_t()> worked_ms = {};
   /// After an outage, texts are answered as unavailable for this long without trying the model.
   std::int64_t retry_after_ms = 1'000;
@@ -31,7 +31,7 @@ struct embed_worker_options {
   /// A helper that had no text for so long frees its model, and makes it again when needed. 0: it does not.
   std::int64_t helper_idle_ms = 0;
   /// The most answers to queries that are kept, each for `recent_ms`, so that further pages cost no request.
-  /// Needs `now_ms`.
+  /// Only the vectors of a single text without mistyped words are kept. Needs `now_ms`.
   std::size_t recent_queries_max = 0;
   std::int64_t recent_ms = 600'000;
 };
@@ -39,14 +39,14 @@ struct embed_worker_options {
 /// Runs a model on the calling thread.
 class model_runner {
 public:
-  /// Another thread may set `stopping` to end a wait of the model.
+  /// Another thread may set `stopping`, which must not be null, to end a wait of the model.
   model_runner(embed_worker_options options, std::shared_ptr<const std::atomic<bool>> stopping)
       : options_(std::move(options)), stopping_(std::move(stopping)) {}
 
   /// Embeds the texts, and returns one attempt for each, in order. Makes the model if there is none; if that
   /// fails, all texts are unavailable. First corrects, in the first text of `asked`, those mistyped words
-  /// that are mistakes to the model too, and lists them in the answer. The answer asks for a rest if the
-  /// thread had to wait for the processor.
+  /// that have the first letter of their correction and at least two more pieces of the model's vocabulary,
+  /// and lists them in the answer. The answer asks for a rest if the thread had to wait for the processor.
   embedded_texts embed(embed_texts& asked);
   /// Frees the model. The next embed() makes it again.
   void free_model() { model_.reset(); }

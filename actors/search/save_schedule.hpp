@@ -23,7 +23,7 @@ public:
   /// While writes go on, a worthwhile save is put off at least this long.
   static constexpr std::int64_t period_ms = 60'000;
 
-  /// `gap_ms`: the least time from one save to the next.
+  /// `gap_ms`: the least time from the end of a save until is_due() allows the next.
   explicit save_schedule(std::int64_t gap_ms = 0) : gap_ms_(gap_ms) {}
 
   /// Returns whether to save now: enough is unsaved, the gap after the last save is over, and the writes have
@@ -47,8 +47,8 @@ public:
     return unsaved > (size <= small_index_bytes ? 0 : size / unsaved_share_at_stop);
   }
 
-  /// Records the end of a save. The next one waits four times as long as this one took, or five minutes if it
-  /// failed, and at least `gap_ms`.
+  /// Records the end of a save. is_due() then waits four times as long as it took, or five minutes if it
+  /// failed (`saved` is false), and at least `gap_ms`.
   void ended(std::int64_t began_ms, std::int64_t now_ms, bool saved) {
     took_ms_ = now_ms - began_ms;
     earliest_ms_ = now_ms + std::max(gap_ms_, saved ? 4 * took_ms_ : 5 * period_ms);

@@ -33,16 +33,17 @@ public:
   /// Returns nothing if there is no file or it does not fit into the memory. Other errors are logged, and the
   /// result is then the revision of what was loaded in spite of them, which may be 0.
   std::optional<revision_t> load_vectors(search::catalog& into);
-  /// Returns whether as many bytes as the files of this index have fit into the memory. A file that is
-  /// missing or cannot be opened counts as empty. Precondition: the options have a file system.
+  /// Returns whether the memory has room for the total size of this index's files. A file that is missing or
+  /// cannot be opened counts as empty. Precondition: the options have a file system.
   bool fits_into_memory(search::index_kind of) const;
 
   /// Removes the files if the disk is nearly full, and begins a save if one is due and none runs. The text
-  /// index comes first. The graph is not saved while `searches_wait`, or while vectors wait to be added to
-  /// it. Call it about once a second while the index is complete and the index worker is idle.
+  /// index comes first. No save of the graph begins while `searches_wait`, or while vectors wait to be added
+  /// to it. Call it about once a second while the index is complete and the index worker is idle.
   void tend(bool searches_wait);
   /// Waits for the running save, saves the indexes for which that is worth the time, and calls `then`. If the
-  /// index is not complete, calls `then` at once. Precondition: the index worker is idle.
+  /// index is not complete, calls `then` at once. While a collection is being rebuilt, no further save
+  /// begins. Precondition: the index worker is idle.
   void stop(std::function<void()> then) { stop(std::move(then), context_.time()); }
 
 private:
@@ -83,7 +84,8 @@ private:
   /// Does the work of stop(), which was called at `began_ms`.
   void stop(std::function<void()> then, std::int64_t began_ms);
   /// Saves the graph if enough of it has changed, and calls `then` in any case. This save cannot be
-  /// interrupted, so it begins only if a slow disk would end it within 15 seconds of `began_ms`.
+  /// interrupted, so it begins only if a disk that writes 50 MB/s would end it within 15 seconds of
+  /// `began_ms`.
   void save_graph_at_stop(std::function<void()> then, std::int64_t began_ms);
 
   indexer_context& context_;

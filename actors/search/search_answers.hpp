@@ -20,7 +20,8 @@ public:
   void fail(const routed_search& s, search_result why) const;
   void refuse_overload(const routed_search& s, std::string why, std::uint32_t retry_after_ms) const;
   /// Returns the permissions of the caller. If they do not allow the search, refuses it and returns null. A
-  /// search for a change by filter also needs the permission to delete its whole range.
+  /// search with search_request::matches_from, which lists the keys for a change by filter, also needs the
+  /// permission to delete its whole range.
   const storage::access_rights* rights_for(const routed_search& s) const;
 
 private:

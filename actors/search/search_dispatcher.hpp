@@ -1,7 +1,8 @@
 #pragma once
 
 // Takes each search through its steps: it waits until the index is fresh enough, has its query embedded,
-// waits at the gate, and goes to a worker. Permissions and the model are checked again after each wait.
+// waits at the gate, and goes to a worker. Permissions and the model are checked again when the gate lets it
+// in.
 
 #include "actors/search/index_follower.hpp"
 #include "actors/search/query_embedding.hpp"
@@ -11,19 +12,20 @@ namespace troupe {
 
 class search_dispatcher {
 public:
-  /// `embedder` embeds queries; it may be null.
+  /// `embedder` embeds queries with indexer_options::model; it may be null.
   search_dispatcher(indexer_context& context, index_follower& follower, embed_worker_actor embedder);
 
-  /// Takes new searches, and lets them wait until the index has reached the log index of the batch. A search
-  /// with a cursor skips that wait. Invalid searches are answered at once, and others are refused as
-  /// overloaded if too many wait. Also passes the permissions of the batch to the follower, calls its
-  /// note_search(), and gives each search without `now_ms` the present time.
+  /// Takes new searches, and lets them wait until the index has, for their keys, reached the log index of the
+  /// batch, and any `min_revision` and vectors that they ask for. A search with a cursor skips that wait.
+  /// Invalid searches are answered at once, and others are refused as overloaded if too many wait. Also
+  /// passes the permissions of the batch to the follower, calls its note_search(), and gives each search
+  /// without `now_ms` the present Unix time.
   void accept(search_batch& batch);
   /// Lets the searches go on for which the index is fresh enough now. Does nothing while the index is being
   /// built, or while index_follower::is_refreshing().
   void run_ready();
-  /// Answers the waiting searches whose deadline has passed, lets those go on that need not wait any longer,
-  /// and drops expired cursors.
+  /// Fails or refuses the waiting searches whose deadline has passed, lets those go on that need not wait any
+  /// longer, and drops expired cursors.
   void on_tick();
   /// Limits the caches of the search workers to the room that node_memory gives them, or to 0 while there is
   /// no complete index. Call it about once a second.
@@ -57,7 +59,8 @@ private:
   /// or because the former engine lacks what the search needs, as when the collection was not indexed before.
   /// A stale search without `min_revision` waits only in the first case.
   bool waits_for_rebuild(const routed_search& s) const;
-  /// Sends a listing, with a warning for each collection whose model should run on this node and does not.
+  /// Sends a listing, with a warning for each collection with a model of its own that the nodes have to run,
+  /// and for which this node has no worker.
   void send_listing(const routed_search& s, collection_listing listing) const;
 
   /// Queues the request at the gate, or refuses it as overloaded if the gate is full. With `mistyped_of`, the

@@ -32,9 +32,9 @@ struct running_search {
 /// finding mistyped words.
 struct search_job {
   std::uint64_t reader = 0; ///< the job's index_gate::reader, for turn_request
-  bool is_slow = false;     ///< it has been refused a second turn before
+  bool is_slow = false;     ///< it begins again, after it was refused a turn
   std::shared_ptr<const search::catalog> index;
-  index_progress progress; ///< of that index
+  index_progress progress; ///< of that index, for the keys of the request
   std::shared_ptr<const running_search> search;
   key_ranges readable; ///< the keys that the caller may read
   /// For a cursor: the kept results, with only the hits of this page.
@@ -48,8 +48,8 @@ struct search_job {
   collection_table collections = {};
 };
 
-/// The worker's answer to the indexer. The worker sends a result to the client's sink itself, unless it needs
-/// a cursor or is a listing.
+/// The worker's answer to the indexer. The worker sends a result to the client's sink itself, unless it is a
+/// page of a paged search, even the last, or a listing.
 struct search_job_end {
   bool gave_up = false;                             ///< the job was refused a turn, and nothing was sent
   std::optional<search_result> page = {};           ///< of a paged search; the indexer adds the cursor

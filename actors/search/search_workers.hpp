@@ -12,7 +12,8 @@ public:
   explicit search_workers(indexer_context& context) : context_(context) {}
 
   /// Hands the job to an idle worker, and calls then(search_job_end&) on the indexer when it has ended. If
-  /// the worker fails instead, its link ends the indexer.
+  /// the worker fails instead, its link ends the indexer, which the supervisor restarts a limited number of
+  /// times before it stops the node.
   template <class Then>
   void run(search_job job, Then then) {
     const auto number = take_idle();
@@ -25,8 +26,8 @@ public:
         });
   }
   /// Asks the workers to trim their caches to equal shares of `bytes_max`, and updates
-  /// indexer_context::cache_bytes from their answers. Skips those that are within their share and have not
-  /// worked since. Call it about once a second.
+  /// indexer_context::cache_bytes from their answers. Skips those that are within their share and have had no
+  /// job since the last call. Call it about once a second.
   void trim_caches_to(std::uint64_t bytes_max);
 
 private:

@@ -10,8 +10,8 @@
 namespace troupe {
 
 /// Calls part(0) to part(count - 1) on up to `threads` threads, this one included, and returns when all are
-/// done. Uses at most one thread for four parts, and passes an exception on. A step takes milliseconds, so
-/// its threads need no pool. They inherit the caller's priority.
+/// done. Each thread needs four parts, so fewer than eight run on this one alone. Passes an exception on. A
+/// step takes milliseconds, so its threads need no pool. They inherit the caller's priority.
 inline void share_work(std::size_t threads, std::size_t count, const std::function<void(std::size_t)>& part) {
   constexpr std::size_t parts_for_a_thread = 4;
   std::atomic<std::size_t> next = 0;

@@ -27,11 +27,11 @@ public:
   std::vector<key_value> next_batch(std::vector<key_value> waiting, std::size_t most,
                                     std::int64_t now_ms) const;
 
-  /// Records that the value was tried alone and refused, and pauses it for `pause_ms`. Returns how often it
-  /// has been refused, this time included.
+  /// Records that the model has refused the value, and pauses it for `pause_ms`. Returns how often it has
+  /// been refused, this time included.
   unsigned refused(const key_value& value, std::int64_t now_ms, std::int64_t pause_ms);
-  /// Records that the value was tried alone and got no answer, which does not count as a refusal. Its pause
-  /// is `pause_ms` at first and doubles each time, up to pause_ms_max.
+  /// Records that the value got no answer although there was no outage, which does not count as a refusal.
+  /// Its pause is `pause_ms` at first and doubles each time, up to pause_ms_max.
   void unanswered(const key_value& value, std::int64_t now_ms, std::int64_t pause_ms);
   void forget(const key_value& value) { suspects_.erase({value.mod_revision, value.key}); }
   void clear() { suspects_.clear(); }

@@ -15,7 +15,8 @@ class turn_meter final : public search::work_meter {
 public:
   using clock = std::chrono::steady_clock;
 
-  /// `turn`: the work of a turn after the first (search/documents/pace.hpp).
+  /// `turn` is the work allowed in each turn after the first, in the units of search::pace: roughly
+  /// nanoseconds.
   turn_meter(indexer_actor indexer, std::int64_t turn) : indexer_(std::move(indexer)), turn_(turn) {}
 
   /// Calls work(), which reports to this meter, as the gate's `reader`; `first_turn` is the work allowed in

@@ -20,9 +20,10 @@ public:
   write_embedding(const embedder_options& options, embedder_outbox& out) : options_(options), out_(out) {}
 
   /// Embeds the values of the writes, adds the stored embeddings to the commands and sends them to the Raft
-  /// actor, which answers the sink. A write that cannot be embedded is refused, and not applied. So is one
-  /// that is no transaction, has a patch, or exceeds the limits of the options. Moves the requests out of the
-  /// batch. Precondition: each is a write_request.
+  /// actor, which answers the sink. Puts of keys without a model that the nodes run are passed on as they
+  /// are. A write that has only such puts, or a value that cannot be embedded, is refused, and not applied.
+  /// So is one that is no transaction, has a patch, or exceeds the limits of the options. Moves the requests
+  /// out of the batch. Precondition: each is a write_request.
   void embed_and_write(embed_writes& batch, const answer_sink_actor& sink);
   /// Advances the steady time, which counts if the options have no clock. An earlier time is ignored.
   void time_passed(std::int64_t now_ms) { tick_ms_ = std::max(tick_ms_, now_ms); }
@@ -39,8 +40,8 @@ private:
   /// write as overloaded if there is no answer in ten seconds.
   void begin(const shared_write& w);
   /// Chooses the model of each put, and reuses the vectors of texts that stay the same. Then calls embed().
-  /// Refuses the write if no put has a model that the nodes run, if this node lacks one of the models, or if
-  /// there are too many texts.
+  /// Refuses the write if none of its puts has a model that the nodes run, if this node lacks one of the
+  /// models, or if there are too many texts. A write without puts is refused only if this node has no worker.
   void share_out(const shared_write& w);
   /// Asks one model after the other, and proposes. Refuses the write if a model refuses a text or is
   /// unavailable, or if too many writes wait for it.

@@ -146,6 +146,15 @@ TEST_F(result_pages, distinct_returns_the_best_hit_of_each_group_however_large_a
   EXPECT_THAT(answer_of(engine_, r).warnings, ElementsAre(testing::HasSubstr("did you mean \"model\"")));
 }
 
+TEST_F(result_pages, distinct_groups_an_array_by_its_smallest_number_even_if_no_double_holds_it) {
+  const std::array models{"-9007199254740993", "[5,-9007199254740993]", "7", "[9007199254740993,7]"};
+  for (std::size_t i = 0; i < models.size(); ++i)
+    put_json(engine_, "k" + std::to_string(i), std::string{R"({"model":)"} + models[i] + "}", ++revision_);
+  auto r = text_ask_of("*");
+  r.distinct = "model";
+  EXPECT_THAT(keys_of(answer_of(engine_, r)), ElementsAre("k0", "k2"));
+}
+
 TEST_F(result_pages, distinct_searches_further_if_the_nearest_vectors_are_all_in_one_group) {
   for (int i = 0; i < 1'100; ++i) {
     const auto key = "k" + std::to_string(i);

@@ -23,9 +23,11 @@ struct uploader_state {
 };
 using uploader_pointer = uploader_actor::stateful_pointer<uploader_state>;
 
-/// Carries out each upload order with `core`, and answers it with an upload_progress. Longer work goes on in
-/// steps between the orders. An order that has `is_last` is carried out in one go, and then the actor quits
-/// without an answer. A stop_uploading only abandons the present work.
+/// Carries out each upload order with `core`, and answers it with an upload_progress that has
+/// `answers_order`. Send the next order only after that answer. Longer work goes on in steps between the
+/// orders, and is reported without `answers_order` when a full backup is uploaded or no work is left.
+/// An order that has `is_last` is carried out in one go, and then the actor quits without an answer.
+/// A stop_uploading only abandons the present work.
 uploader_actor::behavior_type uploader_behavior(uploader_pointer self,
                                                 std::shared_ptr<backup::uploader> core);
 

@@ -51,7 +51,8 @@ public:
   feature_level record_level(feature_level level);
 
 private:
-  /// Changes the phase if the bootstrap is over.
+  /// Ends the bootstrap if it is over: this node has formed the cluster, has met an existing one and begins
+  /// to join it, or was refused.
   void follow(cluster_founding::progress reached);
   /// Joins a cluster if the message says that this node was added to it, and the data directory has accepted
   /// no membership yet. Returns whether both hold, even if node.id cannot be written, which stops the node.

@@ -17,7 +17,7 @@ public:
 
 private:
   /// Verifies the next bytes. Opens the file if it is not open, and closes it at its end, so that the next
-  /// call starts over.
+  /// call starts over. Precondition: there is a newest snapshot.
   result<void> read_on(std::size_t bytes);
 
   snapshotter_context& ctx_;

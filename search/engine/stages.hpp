@@ -29,6 +29,8 @@ using or_refusal = boost::system::result<T, search_result>;
 
 /// Parses the request and evaluates its filter. Refuses a request that has a mistake or needs an index that
 /// the engine lacks, but leaves it to rank() to refuse a query vector with the wrong size or invalid numbers.
+/// The plan refers to the engine, request, key ranges and workspace of `context`, which must outlive it. It
+/// is valid only until the engine changes or the workspace is trimmed.
 /// Precondition: check_search() accepts the request, apart from its limit.
 or_refusal<search_plan> prepare(search_context context);
 /// Finds, scores, orders and counts the hits of one engine, up to the end of the page. Reads no stored value.

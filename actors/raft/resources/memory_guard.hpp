@@ -51,8 +51,8 @@ public:
   /// the command is applied. Always false up to 64 KiB, and without a limit.
   bool is_too_large(std::size_t command_bytes) const { return command_bytes > command_bytes_max_; }
   /// Returns how many bytes the writes of this node's clients may have on their way, if each of `members`
-  /// nodes admits as much. A peer with a smaller limit may reduce it. It is unbounded if this node has no
-  /// limit.
+  /// nodes admits as much. All read replicas together count as one member. A peer with a smaller limit may
+  /// reduce the room. It is unbounded if this node has no limit.
   write_room room(std::size_t members) const;
 
   /// Sets the fields of `usage` that are about memory and values on disk, and leaves the others unchanged.

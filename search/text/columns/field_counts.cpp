@@ -187,13 +187,14 @@ slot_groups::slot_groups(const inverted_index& index, pace pacing, std::string_v
   const auto& table = index.slots();
   const auto members = static_cast<std::uint32_t>(among.count());
   auto without_value = members;
-  const auto group = [&]<class T>(const column_of<T>& column) {
+  // A document joins the group of its first value for which decides(slot, value) holds.
+  const auto group = [&]<class T>(const column_of<T>& column, auto decides) {
     if (column.slots.empty()) return;
     // Ids and the numbers of keywords are mostly small, and an array is many times faster than a hash table.
     auto by_value = filled(members, 0, pacing);
     key_numbers other_values{pacing};
     each_among(column, table, pacing, among, 50, [&](slot_t s, T v) {
-      if (groups_[s] != 0) return;
+      if (groups_[s] != 0 || !decides(s, v)) return;
       --without_value;
       std::size_t at = small_number(v, members);
       if (at == members) at += other_values.of(key_of_fact(v));
@@ -204,10 +205,16 @@ slot_groups::slot_groups(const inverted_index& index, pace pacing, std::string_v
     });
   };
   if (const auto c = index.columns().find(index.fields().find(field))) {
-    group(c->numbers);
-    group(c->large_numbers);
-    group(c->booleans);
-    group(c->keywords);
+    const auto is_least_number = [&](slot_t s, json_number large) {
+      pacing.spend(50);
+      const auto others = c->numbers.of_slot(table, s);
+      return others.empty() || large < json_number{others.front()};
+    };
+    const auto always = [](slot_t, auto) { return true; };
+    group(c->large_numbers, is_least_number);
+    group(c->numbers, always);
+    group(c->booleans, always);
+    group(c->keywords, always);
   }
   if (without_value == 0) return;
   among.each([&](slot_t s) {

@@ -12,9 +12,9 @@
 namespace troupe::search {
 
 /// Groups the documents `among` by their value in a field. Of several values the least of the first type
-/// counts, wherever it stands in the array. The types are, in order: numbers, integers that no double holds,
-/// booleans, strings (by their bytes). A document without a value is a group of its own. A string of more
-/// than keyword_bytes_max bytes counts as no value.
+/// counts, wherever it stands in the array. The types are, in order: numbers, booleans, strings (by their
+/// bytes). A document without a value is a group of its own. A string of more than keyword_bytes_max bytes
+/// counts as no value.
 class slot_groups {
 public:
   slot_groups(const inverted_index& index, pace pacing, std::string_view field, const slot_set& among);

@@ -5,6 +5,7 @@
 #include "net/rest/routes.hpp"
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <gtest/gtest.h>
 
 #include <set>

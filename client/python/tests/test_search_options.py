@@ -26,6 +26,7 @@ STORES = {
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
+    assert MODEL_DIR.exists(), f"{MODEL_DIR} is missing: deploy/fetch-model makes it"
     settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
     with Cluster(tmp_path_factory.mktemp("search-options"), size=1, settings=settings) as made:
         made.start()

@@ -23,7 +23,8 @@ Help = collections.namedtuple("Help", "description usage sections")
 def help_of(command):
     """`sections`: {heading: lines}"""
     name, *words = command.split()
-    text = subprocess.run([program(name), *words, "--help"], capture_output=True, encoding="utf-8", check=True).stdout
+    text = subprocess.run([program(name), *words, "--help"], stdout=subprocess.PIPE, encoding="utf-8",
+                          check=True).stdout
     description, usage, rest = re.fullmatch(r"(?s)(.*?)\nUsage: ([^\n]*)\n(.*)", text).groups()
     sections = {heading: body.splitlines() for heading, body in re.findall(r"(?m)^(\w[\w ]*):\n((?: .*\n)+)", rest)}
     return Help(description, usage.replace(program(name), name), sections)

@@ -19,7 +19,7 @@ def program(name, folder="bin", build=None):
     """The path of a file in the build folder, which must exist."""
     path = pathlib.Path(build or build_folder()) / folder / name
     if not path.exists():
-        raise FileNotFoundError(f"{path} does not exist; build it, or set TROUPE_BUILD_DIR")
+        raise FileNotFoundError(f"{path} does not exist; build the target for_process_tests, or set TROUPE_BUILD_DIR")
     return str(path)
 
 

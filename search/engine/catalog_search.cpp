@@ -7,6 +7,7 @@
 #include "search/engine/catalog_vectors.hpp"
 #include "search/engine/merged_counts.hpp"
 #include "search/engine/search_context.hpp"
+#include "search/engine/search_plan.hpp"
 #include "search/engine/workspace.hpp"
 
 #include <algorithm>

@@ -2,6 +2,7 @@
 
 #include "base/assert.hpp"
 #include "command/check_search.hpp"
+#include "search/engine/model_choice.hpp"
 
 #include <algorithm>
 

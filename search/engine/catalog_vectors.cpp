@@ -79,12 +79,14 @@ bool is_within_collection_without_vectors(const collection_table& table, const s
 model_choice model_for(const catalog& from, const search_request& request, const key_ranges* readable) {
   model_choice choice{&from.cluster_model()};
   if (request.mode == search_mode::text) return choice;
+  const bool lacks_vectors = is_within_collection_without_vectors(from.table(), request);
+  // Most searches end here, which saves a copy of the caller's ranges of keys.
+  if (!from.table().has_models() && request.collection.empty() && !lacks_vectors) return choice;
   const auto keys = keys_of(from, request, readable);
   if (from.table().has_models())
     choice = keys ? model_among(from, request, *keys, readable)
                   : model_choice{choice.model, unknown_collection(request)};
-  choice.meets_no_vector = !keys || (is_within_collection_without_vectors(from.table(), request) &&
-                                     !keys->empty() && !may_have_vectors(from, *keys));
+  choice.meets_no_vector = !keys || (lacks_vectors && !keys->empty() && !may_have_vectors(from, *keys));
   return choice;
 }
 

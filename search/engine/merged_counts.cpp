@@ -1,6 +1,7 @@
 #include "search/engine/merged_counts.hpp"
 
 #include "base/json_number.hpp"
+#include "command/key_ranges.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -34,6 +35,8 @@ void merged_counts::add(const search_result& found, pace pacing) {
   is_cut_ = is_cut_ || found.counts_cut;
   for (std::size_t i = 0; i < found.facets.size(); ++i) {
     auto& sum = facets_[i];
+    if (!found.facets[i].values.empty()) ++sum.contributors;
+    sum.is_cut = sum.is_cut || found.facets[i].values.size() == merged_facet_values;
     for (const auto& one : found.facets[i].values) {
       pacing.spend(200);
       sum.counts[{one.tag, one.value}] += one.count;
@@ -73,6 +76,10 @@ search_result merged_counts::sum() const {
     values.resize(listed);
     out.facets.push_back({request_.facets[i].field, std::move(values)});
     if (facets_[i].range) out.facet_stats.push_back(*facets_[i].range);
+    if (facets_[i].is_cut && facets_[i].contributors > 1)
+      out.warnings.push_back("facets: the counts of " + quoted_key(request_.facets[i].field) +
+                             " may be too low, because each collection contributes only its " +
+                             std::to_string(merged_facet_values) + " most frequent values");
   }
   return out;
 }

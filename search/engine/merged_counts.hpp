@@ -20,14 +20,16 @@ public:
 
   /// Adds the total, the facets and the warnings of one engine's result. Its hits are ignored.
   void add(const search_result& found, pace pacing);
-  /// Returns a result without hits. Its facets are cut to the limits of the request, and it has only the
-  /// warnings that all engines have given.
+  /// Returns a result without hits. Its facets are cut to the limits of the request. It has the warnings that
+  /// all engines have given, and one for each facet whose sums may be too low.
   search_result sum() const;
 
 private:
   struct facet_sum {
     std::map<std::pair<facet_value::type, std::string>, std::uint64_t> counts;
     std::optional<facet_range> range;
+    std::size_t contributors = 0; ///< engines that have listed values
+    bool is_cut = false;          ///< one of them may have more than it has listed
   };
 
   /// Drops the warnings that are not also in `given`; the first call keeps all. Warnings that differ only in

@@ -97,6 +97,7 @@ or_refusal<ranked_result> rank_all(const search_request& request, std::span<cons
   merged_counts counts{request};
   std::vector<hit_list> lists;
   std::vector<grouped_matches> grouped;
+  std::size_t with_groups = 0; // engines whose groups may have members in other engines
   const meaning_scale scale{plans};
   for (const auto& p : plans) {
     auto ranked = rank(p, scale);
@@ -108,12 +109,17 @@ or_refusal<ranked_result> rank_all(const search_request& request, std::span<cons
           return with_partial_marks(p, first(among, depth));
         };
     }
+    if (!request.distinct.empty() && ranked->summary.total != 0 && p.known().contains(request.distinct))
+      ++with_groups;
     counts.add(ranked->summary, p.pacing);
     lists.push_back(std::move(ranked->hits));
     std::ranges::move(ranked->grouped, std::back_inserter(grouped));
   }
   ranked_result out{merge_hits(plans, lists, page_end(request), request.distinct), counts.sum(),
                     std::move(grouped)};
+  if (with_groups > 1)
+    out.summary.warnings.emplace_back("distinct: the counts may be too high, because a group is counted once "
+                                      "for each collection that has members of it");
   if (!out.hits.empty()) out.summary.corrections = out.hits.front().plan->query.corrections;
   return out;
 }

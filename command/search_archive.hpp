@@ -5,6 +5,7 @@
 // the input.
 
 #include "base/archive.hpp"
+#include "base/json_number.hpp"
 #include "command/search.hpp"
 #include "command/vectors.hpp"
 
@@ -36,6 +37,11 @@ void serialize_finite(Archive& ar, double& v) {
   ar& v;
   if constexpr (Archive::is_loading::value)
     if (!std::isfinite(v)) throw archive_error("not a finite number");
+}
+
+/// Throws unless the text is a JSON number. Answers over HTTP contain such texts without quotation marks.
+inline void require_json_number(std::string_view text) {
+  if (!is_json_number(text)) throw archive_error("not a JSON number");
 }
 
 /// Encodes floats like any vector, but copies them at once.
@@ -239,6 +245,11 @@ void serialize(Archive& ar, facet_value& v, unsigned level) {
   ar& v.value;
   ar& v.count;
   if (level >= levels::plain_search) ar& v.tag;
+  if constexpr (Archive::is_loading::value) {
+    if (v.tag == facet_value::type::number) require_json_number(v.value);
+    if (v.tag == facet_value::type::boolean && v.value != "true" && v.value != "false")
+      throw archive_error("not a JSON boolean");
+  }
 }
 template <class Archive>
 void serialize(Archive& ar, search_correction& v, unsigned) {
@@ -258,6 +269,9 @@ void serialize(Archive& ar, facet_range& v, unsigned level) {
   if (level < levels::places) return;
   ar& v.exact_min;
   ar& v.exact_max;
+  if constexpr (Archive::is_loading::value)
+    for (const auto* exact : {&v.exact_min, &v.exact_max})
+      if (!exact->empty()) require_json_number(*exact);
 }
 template <class Archive>
 void serialize_one(Archive& ar, search_result& v, unsigned level) {

@@ -431,6 +431,21 @@ TEST(command_codec, refuses_numbers_that_no_node_answers) {
   EXPECT_FALSE(decode_answers(encode_answers({{1, found}})));
 }
 
+TEST(command_codec, a_facet_is_refused_if_its_numbers_or_booleans_are_not_json) {
+  const auto is_decoded = [](const facet_value& value, const facet_range& range = {}) {
+    search_result found;
+    found.facets = {{"f", {value}}};
+    found.facet_stats = {range};
+    return decode_answers(encode_answers({{1, found}})).has_value();
+  };
+  EXPECT_TRUE(is_decoded({"1e+22", 1, facet_value::type::number}, {"f", 0, 0, "-1", "1"}));
+  EXPECT_TRUE(is_decoded({"false", 1, facet_value::type::boolean}));
+  EXPECT_FALSE(is_decoded({"1,", 1, facet_value::type::number}));
+  EXPECT_FALSE(is_decoded({"yes", 1, facet_value::type::boolean}));
+  EXPECT_FALSE(is_decoded({}, {"f", 0, 0, "x", ""}));
+  EXPECT_FALSE(is_decoded({}, {"f", 0, 0, "", "x"}));
+}
+
 TEST(command_codec, refuses_unknown_versions) {
   for (int version = 0; version < 256; ++version) {
     std::string bytes{encode_command({{}, {}, open_session{}}).view()};

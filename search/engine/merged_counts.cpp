@@ -79,7 +79,8 @@ search_result merged_counts::sum() const {
     if (facets_[i].is_cut && facets_[i].contributors > 1)
       out.warnings.push_back("facets: the counts of " + quoted_key(request_.facets[i].field) +
                              " may be too low, because each collection contributes only its " +
-                             std::to_string(merged_facet_values) + " most frequent values");
+                             std::to_string(merged_facet_values) +
+                             " most frequent values; search one at a time");
   }
   return out;
 }

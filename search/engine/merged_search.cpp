@@ -119,7 +119,7 @@ or_refusal<ranked_result> rank_all(const search_request& request, std::span<cons
                     std::move(grouped)};
   if (with_groups > 1)
     out.summary.warnings.emplace_back("distinct: the counts may be too high, because a group is counted once "
-                                      "for each collection that has members of it");
+                                      "for each collection that has members of it; search one at a time");
   if (!out.hits.empty()) out.summary.corrections = out.hits.front().plan->query.corrections;
   return out;
 }

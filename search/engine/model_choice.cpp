@@ -38,11 +38,10 @@ model_choice choose_model(const search_request& request, std::span<const collect
   else if (of_like && !fits(*out.model))
     out.refusal = bad_search("like", "this key has no vector of the model of " + collection_phrase(first));
   else if (!others.empty())
-    out.warning =
-        "the vectors of " + collection_phrase(others.front()) +
-        (others.size() > 1 ? " and of " + std::to_string(others.size() - 1) + " more collections" : "") +
-        " are not searched, because " +
-        (by_text ? "they come from clients, and the query is a text" : "they are of another model");
+    out.warning = "the vectors of " + collection_phrase(others.front()) +
+                  (others.size() > 1 ? " and of " + std::to_string(others.size() - 1) + " more" : "") +
+                  " are not searched, because " +
+                  (by_text ? "they come from clients, and the query is a text" : "they are of another model");
   return out;
 }
 

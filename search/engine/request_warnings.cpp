@@ -16,6 +16,10 @@ namespace {
 /// Of one answer: each may be compared with all names of fields.
 constexpr std::size_t search_warnings_max = 8;
 
+std::string shown(std::string_view name) {
+  return '"' + std::string{cut_utf8(name, field_bytes_max)} + '"';
+}
+
 bool names_a_field(const query_node& tree) {
   return !tree.field.empty() || std::ranges::any_of(tree.children, names_a_field);
 }
@@ -38,13 +42,6 @@ public:
     check_fields("boost", tree);
     if (tree.tag != query_node::type::everything || tree.field.empty()) return;
     if (const auto wrong = known_.problem_of_boosted(tree.field); !wrong.empty()) add("boost: " + wrong);
-  }
-
-  void check_distinct(const std::string& name) {
-    check_field("distinct", name);
-    if (known_.has_long_strings(name) && is_first("long", name))
-      out_.push_back("distinct: strings of more than " + std::to_string(keyword_bytes_max) + " bytes in " +
-                     shown(name) + " are not compared");
   }
 
   void check_fields(std::string_view part, const query_node& tree) {
@@ -123,10 +120,6 @@ public:
   std::vector<std::string> take() { return std::move(out_); }
 
 private:
-  static std::string shown(std::string_view name) {
-    return '"' + std::string{cut_utf8(name, field_bytes_max)} + '"';
-  }
-
   bool is_first(std::string_view part, std::string_view name) {
     const std::pair one{part, name};
     if (out_.size() == search_warnings_max || std::ranges::find(seen_, one) != seen_.end()) return false;
@@ -185,6 +178,25 @@ std::vector<std::string> comparison_warnings(std::span<const search_plan> plans,
   return out;
 }
 
+std::vector<std::string> long_string_warnings(std::span<const search_plan> plans) {
+  std::vector<std::string> out;
+  const auto check = [&](const char* part, const std::string& field, const char* effect) {
+    const auto has_long_strings = [&](const search_plan& p) {
+      return p.index.text && p.known().has_long_strings(field);
+    };
+    if (std::ranges::any_of(plans, has_long_strings))
+      out.push_back(std::string{part} + ": strings of more than " + std::to_string(keyword_bytes_max) +
+                    " bytes in " + shown(field) + " are not " + effect);
+  };
+  const auto& first = plans.front();
+  for (const auto& key : first.order.asked)
+    if (!key.field.starts_with('@')) check("sort", key.field, "compared");
+  for (const auto& facet : first.request.facets)
+    check("facets", facet.field, "counted");
+  if (!first.request.distinct.empty()) check("distinct", first.request.distinct, "compared");
+  return out;
+}
+
 std::vector<std::string> request_warnings(const search_plan& p) {
   const auto& request = p.request;
   warning_list list{p.known()};
@@ -193,7 +205,7 @@ std::vector<std::string> request_warnings(const search_plan& p) {
     if (!key.field.starts_with('@')) list.check_field("sort", key.field);
   for (const auto& facet : request.facets)
     list.check_field("facets", facet.field);
-  if (!request.distinct.empty()) list.check_distinct(request.distinct);
+  if (!request.distinct.empty()) list.check_field("distinct", request.distinct);
   for (const auto& path : request.select)
     list.check_field("select", path, true);
   if (p.wants_text())

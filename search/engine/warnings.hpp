@@ -20,6 +20,9 @@ std::string_view advice_for_string(std::string_view text);
 /// Warns of comparisons, in the filter or in a query that is not plain, that spell a value differently from
 /// the data of all these engines; see misspelt_comparisons(). Precondition: `plans` is not empty.
 std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing);
+/// Warns of each field of `sort`, `facets` and `distinct` in which any of these engines has strings that are
+/// too long to be compared, because the search passes over them. Precondition: `plans` is not empty.
+std::vector<std::string> long_string_warnings(std::span<const search_plan> plans);
 /// Warns where the hits are not those that the words suggest: partial matches are sorted among complete ones,
 /// some matches lack a stop word, or only a filter would find what was typed. Also warns of a filter that
 /// finds nothing because of leading zeros. Precondition: `plans` is not empty.

@@ -39,7 +39,9 @@ field_types known_fields::types_of(std::string_view name) const {
 }
 
 bool known_fields::has_long_strings(std::string_view name) const {
-  return types_of(name).text;
+  // Types that are given as known are not looked for, which spares a pass over the field's other values.
+  const field_types others{.number = true, .boolean = true, .string = true};
+  return types_of_field(index_, visible_, name, {}, others).text;
 }
 
 std::string known_fields::problem_of_boosted(const std::string& name) const {

@@ -45,5 +45,23 @@ TEST(merged_sums, a_facet_gets_a_warning_if_a_collection_has_more_values_than_it
               ElementsAre(StartsWith(R"(facets: the counts of "many" may be)")));
 }
 
+TEST(merged_sums, strings_that_are_too_long_to_compare_get_a_warning_even_if_only_one_collection_has_them) {
+  store s;
+  s.change("a", {{"a/"}});
+  s.put("a/1", R"({"title":")" + std::string(keyword_bytes_max, 'x') + R"("})");
+  s.put("b/1", R"({"size":1})");
+  auto asked = text_ask_of("*");
+  asked.sort = "title";
+  asked.facets = {{"title"}};
+  asked.distinct = "title";
+  EXPECT_THAT(search_in(s.index, asked).warnings, IsEmpty());
+
+  s.put("a/2", R"({"title":")" + std::string(keyword_bytes_max + 1, 'x') + R"("})");
+  EXPECT_THAT(search_in(s.index, asked).warnings,
+              ElementsAre(R"(sort: strings of more than 256 bytes in "title" are not compared)",
+                          R"(facets: strings of more than 256 bytes in "title" are not counted)",
+                          R"(distinct: strings of more than 256 bytes in "title" are not compared)"));
+}
+
 } // namespace
 } // namespace troupe::search::engine_merged_counts_tests

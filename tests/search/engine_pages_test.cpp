@@ -169,7 +169,8 @@ TEST_F(result_pages, distinct_searches_further_if_the_nearest_vectors_are_all_in
   EXPECT_EQ(found.facets.size(), 1U);
   EXPECT_THAT(found.warnings, IsEmpty());
   put_json(engine_, "long", R"({"model":")" + std::string(300, 'x') + "\"}", ++revision_);
-  EXPECT_THAT(answer_of(engine_, r).warnings, ElementsAre(testing::HasSubstr("are not compared")));
+  EXPECT_THAT(answer_of(engine_, r).warnings,
+              ElementsAre(testing::HasSubstr("are not counted"), testing::HasSubstr("are not compared")));
 }
 
 TEST_F(result_pages, a_facet_counts_a_value_once_per_group_for_group_keys_of_any_type) {

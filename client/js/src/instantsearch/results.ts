@@ -39,6 +39,15 @@ function mapValues<From, To>(record: Record<string, From>, change: (value: From)
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }
 
+/** Returns whether the node has counted all matches, and has counted each group once. */
+function hasExactTotal({ countsCut, warnings }: SearchResult): boolean {
+  return !countsCut && !warnings.some((warning) => warning.startsWith("distinct: the counts may be"));
+}
+
+function hasExactFacets(found: SearchResult): boolean {
+  return hasExactTotal(found) && !found.warnings.some((warning) => warning.startsWith("facets: the counts of"));
+}
+
 export function resultOf<T>(
   { indexName, params }: Asked,
   found: SearchResult,
@@ -58,8 +67,8 @@ export function resultOf<T>(
     hitsPerPage,
     facets: mapValues(found.facets, (values) => Object.fromEntries(countsOf(values))),
     facets_stats: mapValues(found.facetStats, ({ min, max }) => ({ min: Number(min), max: Number(max) })),
-    exhaustiveNbHits: true,
-    exhaustiveFacetsCount: true,
+    exhaustiveNbHits: hasExactTotal(found),
+    exhaustiveFacetsCount: hasExactFacets(found),
     processingTimeMS: Math.ceil(found.tookMs),
   };
 }
@@ -78,6 +87,6 @@ export function facetResultOf(request: Asked, found: SearchResult, searched: boo
         count,
         highlighted: highlighted(value, beginningsIn(value, typed), params).value,
       })),
-    exhaustiveFacetsCount: values.length < FACET_VALUES_MAX,
+    exhaustiveFacetsCount: values.length < FACET_VALUES_MAX && hasExactFacets(found),
   };
 }

@@ -28,6 +28,8 @@ OURS, THEIRS = "/v1/search?", "/indexes/all/search?attributesToHighlight=*&"
 OURS_PLAIN, THEIRS_PLAIN = "/v1/search?highlights=false&", "/indexes/all/search?"
 WORDS = pages.vocabulary()
 QUERIES = [f"{first} {second}" for first, second in itertools.combinations(WORDS[:8], 2)]
+# A thread is a search worker if its profile has this function.
+WORKER_FUNCTION = "troupe::run_searches("
 
 
 def _rate(port: int, path: str, clients: int, options: argparse.Namespace) -> float:
@@ -67,7 +69,7 @@ def _instructions(system: Troupe) -> tuple[float, float]:
         subprocess.run(["callgrind_control", command, str(node.process.pid)], check=True, capture_output=True)
     threads = [file.read_text() for file in counts.parent.glob("callgrind.1-*")]
     totals = [int(re.findall(r"(?m)^totals: (\d+)", text)[0]) for text in threads]
-    outside = sum(total for total, text in zip(totals, threads) if "troupe::search::catalog::search(" not in text)
+    outside = sum(total for total, text in zip(totals, threads) if WORKER_FUNCTION not in text)
     return sum(totals) / len(bodies), 100 * outside / sum(totals)
 
 
@@ -139,6 +141,8 @@ def rows(options: argparse.Namespace) -> list[Row]:
         count = cache(partial(_instructions, system))  # last, because the node then runs under callgrind
         if options.beside:
             print(table(_beside(system, lambda: count()[0], options)), flush=True)
+        if count()[1] == 100:
+            raise RuntimeError(f"no thread has called {WORKER_FUNCTION}); correct WORKER_FUNCTION")
         found.append(Row("share of such a search's instructions outside its worker, %", count()[1]))
     busy = median(_busy_cores(None, options) for _ in range(options.rounds))
     return [*found, Row("cores busy while values are embedded", busy)]

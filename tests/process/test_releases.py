@@ -28,7 +28,7 @@ def name_of(recording):
 
 
 def test_every_release_is_recorded():
-    assert {"0.2.0", "0.3.0", "0.4.0", "0.5.0"} <= set(releases())
+    assert {"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} <= set(releases())
     oldest_first = list(reversed(releases()))
     data_sets = ("", "/indexed", "/tuned", "/agents")
     assert set(map(name_of, RECORDINGS)) == {

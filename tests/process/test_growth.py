@@ -1,5 +1,6 @@
 """The disk space and memory of a node grow with its data, and not with the number of its restarts or writes."""
 
+import contextlib
 import re
 import threading
 import time
@@ -13,6 +14,15 @@ MIB = 1024 * 1024
 def put(node, key, value):
     answer = node.request("PUT", f"/v1/kv/{key}", value, BYTES, timeout=20)
     assert answer.status in (200, 201), answer
+
+
+def bytes_in(directory):
+    """Returns the size of all files. Those that the node deletes meanwhile do not count."""
+    total = 0
+    for path in directory.rglob("*"):
+        with contextlib.suppress(FileNotFoundError):
+            total += path.stat().st_size if path.is_file() else 0
+    return total
 
 
 def test_short_lives_take_every_write_and_leave_little(make_cluster):
@@ -106,8 +116,9 @@ def test_the_history_of_one_large_value_is_bounded(make_cluster):
     wait_until(lambda: node.metrics()["troupe_history_bytes"] <= 42 * MIB, 10, "history is a tenth of the quota")
     assert node.metrics()["troupe_history_bytes"] >= 10 * MIB, "the newest revisions can be read"
     assert node.metrics()["troupe_memory_alarm"] == 0
-    on_disk = sum(path.stat().st_size for path in node.data_dir.rglob("*") if path.is_file())
-    assert on_disk < 350 * MIB, f"{on_disk // MIB} MiB"
+    # The log that a snapshot replaces stays on disk until that snapshot is written.
+    wait_until(lambda: bytes_in(node.data_dir) < 350 * MIB, 30, lambda: f"less than {bytes_in(node.data_dir) // MIB} MiB")
+    on_disk = bytes_in(node.data_dir)
     node.kill()
     begun = time.monotonic()
     node.start().wait_ready()

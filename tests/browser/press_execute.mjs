@@ -28,6 +28,8 @@ async function press(page, operationId, texts) {
   const operation = page.locator(`.opblock[id$="-${operationId}"]`);
   const line = operation.locator(".opblock-summary-control");
   await line.click();
+  // Execute appears before Swagger UI has read the operation, and sends nothing while a required body is missing.
+  await operation.locator(".responses-table").first().waitFor();
   const tryItOut = operation.getByRole("button", { name: "Try it out" });
   if (await tryItOut.isVisible()) await tryItOut.click();
   for (const [name, text] of Object.entries(texts))

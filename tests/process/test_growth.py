@@ -116,7 +116,7 @@ def test_the_history_of_one_large_value_is_bounded(make_cluster):
     wait_until(lambda: node.metrics()["troupe_history_bytes"] <= 42 * MIB, 10, "history is a tenth of the quota")
     assert node.metrics()["troupe_history_bytes"] >= 10 * MIB, "the newest revisions can be read"
     assert node.metrics()["troupe_memory_alarm"] == 0
-    # The log that a snapshot replaces stays on disk until that snapshot is written.
+    # A node checks once a second whether a snapshot is due, and a fast machine has taken all writes by then.
     wait_until(lambda: bytes_in(node.data_dir) < 350 * MIB, 30,
                lambda: f"the directory shrinks from {bytes_in(node.data_dir) // MIB} MiB to less than 350")
     on_disk = bytes_in(node.data_dir)

@@ -183,6 +183,9 @@ describe("Algolia's parameters", LIMIT, () => {
     await db.set("e/part/2", { model: Array.from({ length: 10_001 }, (_, at) => at) });
     assert.deepEqual(flags(await ask({ facets: ["model"] }, {}, "e")), [true, false]);
 
+    await db.set("e/part/2", { model: "x".repeat(257) });
+    assert.deepEqual(flags(await ask({ facets: ["model"] }, {}, "e")), [true, false]);
+
     const searchMany = async (all) => (await db.searchMany(all)).map((one) => ({ ...one, countsCut: true }));
     const { results } = await createSearchClient({ searchMany }).search([{ indexName: "g", params: {} }]);
     assert.deepEqual(flags(results[0]), [false, false]);

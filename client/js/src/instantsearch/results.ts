@@ -44,8 +44,10 @@ function hasExactTotal({ countsCut, warnings }: SearchResult): boolean {
   return !countsCut && !warnings.some((warning) => warning.startsWith("distinct: the counts may be"));
 }
 
+/** Returns whether the facets have also counted all their values, including rare ones and long strings. */
 function hasExactFacets(found: SearchResult): boolean {
-  return hasExactTotal(found) && !found.warnings.some((warning) => warning.startsWith("facets: the counts of"));
+  const omitsValues = /^facets: (the counts of|strings of more than) /;
+  return hasExactTotal(found) && !found.warnings.some((warning) => omitsValues.test(warning));
 }
 
 export function resultOf<T>(

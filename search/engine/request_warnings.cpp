@@ -184,9 +184,10 @@ std::vector<std::string> long_string_warnings(std::span<const search_plan> plans
     const auto has_long_strings = [&](const search_plan& p) {
       return p.index.text && p.known().has_long_strings(field);
     };
-    if (std::ranges::any_of(plans, has_long_strings))
-      out.push_back(std::string{part} + ": strings of more than " + std::to_string(keyword_bytes_max) +
-                    " bytes in " + shown(field) + " are not " + effect);
+    if (std::ranges::none_of(plans, has_long_strings)) return;
+    auto warning = std::string{part} + ": strings of more than " + std::to_string(keyword_bytes_max) +
+                   " bytes in " + shown(field) + " are not " + effect;
+    if (std::ranges::count(out, warning) == 0) out.push_back(std::move(warning));
   };
   const auto& first = plans.front();
   for (const auto& key : first.order.asked)

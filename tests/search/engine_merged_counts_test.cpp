@@ -52,6 +52,7 @@ TEST(merged_sums, strings_that_are_too_long_to_compare_get_a_warning_even_if_onl
   s.put("b/1", R"({"size":1})");
   auto asked = text_ask_of("*");
   asked.sort = "title";
+  asked.then_by = {{"title", true}}; // A field that is named twice gets one warning.
   asked.facets = {{"title"}};
   asked.distinct = "title";
   EXPECT_THAT(search_in(s.index, asked).warnings, IsEmpty());

@@ -48,6 +48,24 @@ bool has_too_many_fields(std::string_view json) {
          field_counter{fields_per_document_max + 1}.count(json) > fields_per_document_max;
 }
 
+/// Counts the strings, numbers and booleans that a scan reports.
+struct scalar_counter : json_listener {
+  void on_string(std::string_view, std::string_view) override { ++count; }
+  void on_number(std::string_view, json_number) override { ++count; }
+  void on_boolean(std::string_view, bool) override { ++count; }
+
+  std::size_t count = 0;
+};
+
+bool has_too_many_scalars(std::string_view json) {
+  constexpr std::size_t element_bytes_min = 2; // 0,
+  scalar_counter scalars;
+  return json.size() > element_bytes_min * parts_per_document_max &&
+         std::cmp_greater_equal(std::ranges::count(json, ','), parts_per_document_max) &&
+         scan_json(json, {json_depth_max, field_bytes_max}, scalars) &&
+         scalars.count > parts_per_document_max;
+}
+
 /// Whether the text is an object, or an array of objects, with something to filter by.
 bool is_json_record(std::string_view text) {
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
@@ -146,6 +164,10 @@ std::optional<value_warning> review_value(const index_scope& scope, const put_op
     return warning_about(put, warning_cause::fields,
                          "has more than " + std::to_string(fields_per_document_max) +
                              " fields, and the further ones are not searched; split it, or use arrays");
+  if (put.type == media_type::json && has_too_many_scalars(value))
+    return warning_about(put, warning_cause::fields,
+                         "has more than " + std::to_string(parts_per_document_max) +
+                             " strings, numbers and booleans, and a search may miss the last; split it");
   return std::nullopt;
 }
 

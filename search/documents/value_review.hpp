@@ -20,8 +20,8 @@ struct value_warning {
 };
 
 /// Returns the first warning that applies to the value, if any: it is not UTF-8, is too large, has the wrong
-/// media type, or has too many fields. It parses only text that begins like JSON, and JSON that has enough
-/// colons for too many fields.
+/// media type, or has too many fields or scalars. It parses only text that begins like JSON, and JSON that
+/// has enough colons for too many fields, or enough commas for too many scalars.
 std::optional<value_warning> review_value(const index_scope& scope, const put_operation& put,
                                           const value_source& source);
 

@@ -120,6 +120,19 @@ TEST(value_review, warns_of_fields_exactly_when_the_index_drops_one) {
   }
 }
 
+TEST(value_review, warns_of_an_array_whose_last_elements_are_not_indexed) {
+  for (const auto elements : {parts_per_document_max, parts_per_document_max + 1}) {
+    // Neither a comma in a string nor a null is a further element.
+    std::string value = R"({"a":[null,"b,c")";
+    for (std::size_t i = 1; i < elements; ++i)
+      value += ",1";
+    value += "]}";
+    const bool dropped = elements > parts_per_document_max;
+    EXPECT_EQ(indexed(value, json).is_partial, dropped);
+    EXPECT_EQ(cause_of(value, json), dropped ? "fields" : "") << elements;
+  }
+}
+
 TEST(value_review, includes_nested_transactions) {
   transaction inner, outer;
   inner.failure.emplace_back(put_operation{"k", blob{R"({"a":1})"sv}, text});

@@ -19,7 +19,6 @@ from . import texts
 from .peers import Json, Searcher
 
 DICTIONARY = Path("/usr/share/dictd/gcide.dict.dz")
-JARS = [next(Path("/usr/share/java").glob(f"lucene-{part}-8*.jar"), Path()) for part in ("core", "analyzers-common")]
 TEXT_WORDS, COPIES = 100, 10
 QUERIES = Path(__file__).with_name("queries.txt").read_text(encoding="utf-8").splitlines()
 SEVERAL_WORDS = [query for query in QUERIES if " " in query]
@@ -32,8 +31,15 @@ KINDS: dict[str, tuple[str, Callable[[str], str]]] = {
 TOTALS_TOLERANCE = 0.05
 
 
+def jar(part: str) -> Path:
+    """Finds a part of Lucene. It is looked for only when needed, because the benchmark may install it first."""
+    for path in Path("/usr/share/java").glob(f"lucene-{part}-8*.jar"):
+        return path
+    raise RuntimeError(f"lucene-{part} is missing; install the package liblucene8-java")
+
+
 def peer() -> str:
-    return "Lucene " + JARS[0].stem.rpartition("-")[2]
+    return "Lucene " + jar("core").stem.rpartition("-")[2]
 
 
 def pieces() -> list[str]:
@@ -70,7 +76,8 @@ class Lucene:
 
 @contextlib.contextmanager
 def lucene(all_texts: list[str], folder: Path) -> Iterator[Lucene]:
-    command = ["java", "-Xmx3g", "-cp", ":".join(map(str, JARS)), CHECKOUT / "bench/search_lib/LuceneSearches.java",
+    class_path = f"{jar('core')}:{jar('analyzers-common')}"
+    command = ["java", "-Xmx3g", "-cp", class_path, CHECKOUT / "bench/search_lib/LuceneSearches.java",
                texts.write(all_texts, folder / "texts.txt"), folder / "index"]
     with subprocess.Popen(list(map(str, command)), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         try:

@@ -18,52 +18,47 @@ namespace {
 
 using review = std::optional<value_warning>;
 
-/// Counts different fields as extract() does, up to `count_max`.
-class field_counter : public json_listener {
+struct json_counts {
+  std::size_t fields = 0;
+  std::size_t scalars = 0; ///< strings, numbers and booleans
+};
+
+/// Counts scalars and different fields as extract() does, the fields up to `fields_max`.
+class json_counter : public json_listener {
 public:
-  explicit field_counter(std::size_t count_max) : count_max_(count_max) {}
+  explicit json_counter(std::size_t fields_max) : fields_max_(fields_max) {}
 
   void on_string(std::string_view path, std::string_view) override { add(path); }
   void on_number(std::string_view path, json_number) override { add(path); }
   void on_boolean(std::string_view path, bool) override { add(path); }
 
-  /// 0 if the text is not JSON.
-  std::size_t count(std::string_view json) {
-    return scan_json(json, {json_depth_max, field_bytes_max}, *this) ? fields_.size() : 0;
+  /// Both counts are 0 if the text is not JSON.
+  json_counts count(std::string_view json) {
+    if (!scan_json(json, {json_depth_max, field_bytes_max}, *this)) return {};
+    return {fields_.size(), scalars_};
   }
 
 private:
   void add(std::string_view path) {
-    if (fields_.size() < count_max_) fields_.emplace(path);
+    ++scalars_;
+    if (fields_.size() < fields_max_) fields_.emplace(path);
   }
 
-  std::size_t count_max_;
+  std::size_t fields_max_;
+  std::size_t scalars_ = 0;
   absl::flat_hash_set<std::string> fields_;
 };
 
-bool has_too_many_fields(std::string_view json) {
+bool may_have_too_many_fields(std::string_view json) {
   constexpr std::size_t member_bytes_min = 5; // "":0,
   return json.size() > member_bytes_min * fields_per_document_max &&
-         std::cmp_greater_equal(std::ranges::count(json, ':'), fields_per_document_max) &&
-         field_counter{fields_per_document_max + 1}.count(json) > fields_per_document_max;
+         std::cmp_greater_equal(std::ranges::count(json, ':'), fields_per_document_max);
 }
 
-/// Counts the strings, numbers and booleans that a scan reports.
-struct scalar_counter : json_listener {
-  void on_string(std::string_view, std::string_view) override { ++count; }
-  void on_number(std::string_view, json_number) override { ++count; }
-  void on_boolean(std::string_view, bool) override { ++count; }
-
-  std::size_t count = 0;
-};
-
-bool has_too_many_scalars(std::string_view json) {
+bool may_have_too_many_scalars(std::string_view json) {
   constexpr std::size_t element_bytes_min = 2; // 0,
-  scalar_counter scalars;
   return json.size() > element_bytes_min * parts_per_document_max &&
-         std::cmp_greater_equal(std::ranges::count(json, ','), parts_per_document_max) &&
-         scan_json(json, {json_depth_max, field_bytes_max}, scalars) &&
-         scalars.count > parts_per_document_max;
+         std::cmp_greater_equal(std::ranges::count(json, ','), parts_per_document_max);
 }
 
 /// Whether the text is an object, or an array of objects, with something to filter by.
@@ -71,7 +66,7 @@ bool is_json_record(std::string_view text) {
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   const auto opening = [](char c) { return c == '[' || c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
   const auto first = std::ranges::find_if_not(text, opening);
-  return first != text.end() && *first == '{' && field_counter{1}.count(text) > 0;
+  return first != text.end() && *first == '{' && json_counter{1}.count(text).fields > 0;
 }
 
 /// Whether a Content-Type that is stored as bytes names a textual format, like application/ld+json.
@@ -117,6 +112,21 @@ review review_bytes(const index_scope& scope, const put_operation& put, const va
                            (is_json ? "application/json" : "text/plain"));
 }
 
+review review_json(const put_operation& put) {
+  const auto value = put.value.view();
+  if (!may_have_too_many_fields(value) && !may_have_too_many_scalars(value)) return std::nullopt;
+  const auto counts = json_counter{fields_per_document_max + 1}.count(value);
+  if (counts.fields > fields_per_document_max)
+    return warning_about(put, warning_cause::fields,
+                         "has more than " + std::to_string(fields_per_document_max) +
+                             " fields, and the further ones are not searched; split it, or use arrays");
+  if (counts.scalars > parts_per_document_max)
+    return warning_about(put, warning_cause::fields,
+                         "has more than " + std::to_string(parts_per_document_max) +
+                             " strings, numbers and booleans, and a search may miss the last; split it");
+  return std::nullopt;
+}
+
 /// Which branch of a nested transaction will run is not known here, so both count.
 void review_puts(const std::vector<operation>& operations, const put_reviewer& review_put,
                  write_warnings::branch& out) {
@@ -160,15 +170,7 @@ std::optional<value_warning> review_value(const index_scope& scope, const put_op
         put, warning_cause::media_type,
         "is JSON but is stored as text, so filters, sorting and facets do not see its fields; "
         "send it as application/json (troupe put --json)");
-  if (put.type == media_type::json && has_too_many_fields(value))
-    return warning_about(put, warning_cause::fields,
-                         "has more than " + std::to_string(fields_per_document_max) +
-                             " fields, and the further ones are not searched; split it, or use arrays");
-  if (put.type == media_type::json && has_too_many_scalars(value))
-    return warning_about(put, warning_cause::fields,
-                         "has more than " + std::to_string(parts_per_document_max) +
-                             " strings, numbers and booleans, and a search may miss the last; split it");
-  return std::nullopt;
+  return put.type == media_type::json ? review_json(put) : std::nullopt;
 }
 
 std::shared_ptr<const write_warnings> review_write(const transaction& write, const put_reviewer& review_put) {

@@ -9,17 +9,24 @@ import sys
 import tarfile
 
 import pytest
+from support.cli import Cli, peers
 from support.other_commit import releases
 from support.programs import CHECKOUT
 
 sys.path.insert(0, str(CHECKOUT / "tests"))
 
 from lib.compat.answers import differences  # noqa: E402
-from lib.compat.recording import CORRECTIONS, OPENINGS, RELEASES, exchanges, opened, replay  # noqa: E402
+from lib.compat.record import OF_ONE_RELEASE  # noqa: E402
+from lib.compat.recording import (CORRECTIONS, OPENINGS, RELEASES, asking, exchanges, opened, replay,  # noqa: E402
+                                  take_data_directories, unpacked, wait_level_and_model)
 from lib.compat.suites import CORRECTED  # noqa: E402
 
 FIRST = RELEASES / "0.2.0"
 RECORDINGS = sorted(archive.parent for archive in RELEASES.rglob("data.tar.xz"))
+LAGGING, HELD = RELEASES / "0.2.0/lagging-cluster", RELEASES / "0.5.0/held-cluster"
+EARLIER_MODEL = RELEASES / "0.6.0+fixes/earlier-model"
+ONE_NODE = [(recording, opening) for recording in RECORDINGS for opening in OPENINGS
+            if recording not in (LAGGING, HELD, EARLIER_MODEL) and (recording / f"{opening}.jsonl").exists()]
 INDEXED = [recording for recording in RECORDINGS if recording.name == "indexed"]
 
 
@@ -28,19 +35,66 @@ def name_of(recording):
 
 
 def test_every_release_is_recorded():
-    assert {"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} <= set(releases())
+    assert {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.6.0+fixes"} <= set(releases())
     oldest_first = list(reversed(releases()))
-    data_sets = ("", "/indexed", "/tuned", "/agents")
-    assert set(map(name_of, RECORDINGS)) == {
-        one + data_set for since, data_set in enumerate(data_sets) for one in oldest_first[since:]}
+    data_sets = ("", "indexed", "tuned", "agents")
+    of_many = {RELEASES / one / data_set for since, data_set in enumerate(data_sets, 1) for one in oldest_first[since:]}
+    of_one = {RELEASES / one / data_set.DIRECTORY for one, data_set in OF_ONE_RELEASE.items()}
+    assert set(RECORDINGS) == of_many | of_one
+    assert {(recording, opening) for recording in of_many for opening in OPENINGS} < set(ONE_NODE)
 
 
-@pytest.mark.parametrize("opening", OPENINGS)
-@pytest.mark.parametrize("release", RECORDINGS, ids=name_of)
+def assert_same_answers(release, opening, ask):
+    found = replay(exchanges(release, opening), ask)
+    assert not found, f"differences from {release / opening}.jsonl:\n" + "\n".join(found)
+
+
+@pytest.mark.parametrize("release, opening", ONE_NODE, ids=[f"{name_of(one)}-{how}" for one, how in ONE_NODE])
 def test_the_answers_are_those_of_the_release(release, opening, tmp_path):
     with opened(release, opening, tmp_path) as ask:
-        found = replay(exchanges(release, opening), ask)
-    assert not found, f"differences from {release / opening}.jsonl:\n" + "\n".join(found)
+        assert_same_answers(release, opening, ask)
+
+
+def start_and_compare(release, nodes, tokens):
+    for node in nodes:
+        node.start()
+    for node in nodes:
+        assert_same_answers(release, "data-directory", asking(node.wait_ready(), tokens))
+
+
+def assert_upgrade_ends(release, cluster, tokens):
+    """The feature level rises, all nodes still have the recorded data, and they take a write."""
+    for node in cluster.nodes:
+        wait_level_and_model(node)
+        assert_same_answers(release, "data-directory", asking(node, tokens))
+    cluster.write("new", "value")
+    Cli(peers(cluster)).ok("verify")
+
+
+# The nodes listen on their recorded ports, which only a network of their own keeps free.
+@pytest.mark.usefixtures("own_network")
+@pytest.mark.parametrize("late", ["n1", "n2", "n3"])
+def test_any_majority_of_a_stopped_cluster_serves_and_the_third_node_catches_up(late, tmp_path):
+    with unpacked(LAGGING, tmp_path) as (cluster, tokens):
+        cluster.token = tokens["admin"]
+        take_data_directories(cluster, tmp_path)
+        (behind,) = (node for node in cluster.nodes if not list(node.data_dir.glob("snapshots/*")))
+        start_and_compare(LAGGING, [node for node in cluster.nodes if node.id != late], tokens)
+        start_and_compare(LAGGING, [node for node in cluster.nodes if node.id == late], tokens)
+        assert behind.status()["snapshot_index"] > 0
+        assert_upgrade_ends(LAGGING, cluster, tokens)
+
+
+@pytest.mark.usefixtures("own_network")
+def test_a_held_cluster_keeps_its_level_until_it_is_released(tmp_path):
+    with unpacked(HELD, tmp_path) as (cluster, tokens):
+        cluster.token = tokens["admin"]
+        take_data_directories(cluster, tmp_path)
+        start_and_compare(HELD, cluster.nodes, tokens)
+        status = cluster.leader().status()
+        assert (status["feature_level"], status["feature_level_held"]) == (22, True)
+        Cli(peers(cluster)).ok("upgrade", "--release")
+        assert_upgrade_ends(HELD, cluster, tokens)
 
 
 @pytest.mark.parametrize("release", INDEXED, ids=name_of)

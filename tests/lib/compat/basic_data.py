@@ -51,11 +51,15 @@ def write_half(call, half, number):
     return {half: token["token"], f"{half}-revoked": revoked["token"]}
 
 
-def write(call, node, tokens):
+def become_administrator(call, tokens):
     call("PUT /v1/users/admin", {"roles": []})
     tokens["admin"] = call("POST /v1/tokens", {"user": "admin", "ttl": "90d"}, status=201)["token"]
     call("PUT /v1/users/admin", {"roles": ["admin"]})
     call.user = "admin"
+
+
+def write(call, node, tokens):
+    become_administrator(call, tokens)
     tokens |= write_half(call, "snapshot", HALVES["snapshot"])
     call("POST /v1/snapshot")
     tokens |= write_half(call, "log", HALVES["log"])
@@ -71,9 +75,13 @@ def read_values(call, **comparison):
     call("GET /v1/search?q=running+shoes&facets=colour", ranked=True, **comparison)
 
 
-def read_leases_and_users(call):
+def list_leases_and_users(call):
     for line in ("GET /v1/leases", "GET /v1/roles", "GET /v1/users", "GET /v1/tokens"):
         call(line)
+
+
+def read_leases_and_users(call):
+    list_leases_and_users(call)
     for half, number in HALVES.items():
         call(f"GET /v1/leases/{number}")
         call(f"GET /v1/leases/{number + 1}", status=404)
@@ -168,6 +176,17 @@ def ask_wrongly(call):
     call("POST /v1/leases", {"id": 200, "ttl": "1d"}, status=409)
     call("GET /v1/search?q=%28a&syntax=query", status=400)
     call("GET /v1/kv/t", headers={"Host": "elsewhere.example"}, status=421)
+
+
+def read_without_writing(call):
+    """Every node of a cluster can be asked this in turn."""
+    call.user = "admin"
+    read_values(call)
+    list_leases_and_users(call)
+    # Not by a watch, whose pages end where each node's own snapshot does.
+    for revision in range(1, call("GET /v1/kv?limit=1")["revision"]):
+        for half in HALVES:
+            call(f"GET /v1/kv?start={half}/d&end={half}/i&revision={revision}")
 
 
 def ask_everything(call, opening):

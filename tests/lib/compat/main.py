@@ -1,4 +1,4 @@
-"""tests/compat: programs that were written for an earlier release work with this checkout."""
+"""tests/compat: programs that were written for the last release work with this checkout."""
 
 import argparse
 import os
@@ -11,7 +11,7 @@ import tempfile
 import time
 
 from support.deadline import wait_until
-from support.other_commit import build_commit, releases, run, short_name
+from support.other_commit import build_commit, last_release, releases, run, short_name
 from support.programs import CHECKOUT, build_folder
 
 from .record import record
@@ -32,29 +32,27 @@ def release_named(name):
 def parse(arguments):
     parser = argparse.ArgumentParser(
         prog="tests/compat",
-        description="Builds each release since 0.2.0. Runs its command line, its clients in three languages, example "
+        description="Builds the last release. Runs its command line, its clients in three languages, example "
                     "programs and tests of etcd's protocol against the server of this checkout; and its examples and "
                     "tests against the clients of this checkout. Needs the history of git. "
                     "Exit codes: 0 fine, 1 something broke, 2 cannot run.",
         epilog="TROUPE_BUILD_DIR: test this build, and not build/release. TROUPE_COMMITS_DIR: build earlier commits "
                "there, and not in build/commits.")
-    parser.add_argument("--from", dest="earlier", metavar="COMMIT",
-                        help="only this earlier commit (default: the releases in CHANGELOG.md)")
     parser.add_argument("--only", action="append", choices=[suite.name for suite in SUITES], metavar="SUITE",
                         help="run this suite alone; may be repeated: %(choices)s")
     parser.add_argument("--jobs", type=int, default=2, help="suites that run at the same time (default: %(default)s)")
     parser.add_argument("--record", metavar="RELEASE", type=release_named,
-                        help="test nothing; record data and answers of this release, by its version or commit, for "
-                             "tests/process/test_releases.py")
+                        help="test nothing; record the data sets that this release lacks, by its version or commit, "
+                             "for tests/process/test_releases.py")
     options = parser.parse_args(arguments)
     if options.jobs < 1:
         parser.error("--jobs must be at least 1")
     return options
 
 
-def build_earlier(commit):
+def build_earlier(commit, targets):
     print(f"building {commit} (the first time takes some minutes)", flush=True)
-    return build_commit(short_name(commit), TARGETS)
+    return build_commit(short_name(commit), targets)
 
 
 def build_this():
@@ -90,38 +88,33 @@ def run_suites(suites, jobs, folder, earlier, new):
     return outcomes
 
 
-def try_commit(commit, chosen, jobs, new):
-    """Runs those of the chosen suites that the commit has; returns their outcomes."""
-    earlier = build_earlier(commit)
+def try_last_release(suites, jobs):
+    """Returns name -> outcome."""
+    new = build_this()
+    earlier = build_earlier(last_release(), TARGETS)
     source = earlier.parents[1]
-    suites = [suite for suite in chosen if suite.files(source)]
-    if lacking := [suite.name for suite in chosen if suite not in suites]:
-        print(f"{commit} has no tests for {', '.join(lacking)}", flush=True)
+    if lacking := [suite.name for suite in suites if not suite.files(source)]:
+        raise ValueError(f"the release has no tests for {', '.join(lacking)}")
     if any(suite.with_npm for suite in suites):
         run([source / "deploy" / "install-dependencies", "--tests"], source)
     started = time.monotonic()
     outcomes = run_suites(suites, jobs, FOLDER / source.name, earlier, new)
-    print(f"the suites of {commit} took {time.monotonic() - started:.0f} s\n", flush=True)
-    return {f"{name} of {commit}": outcome for name, outcome in outcomes.items()}
+    print(f"the suites took {time.monotonic() - started:.0f} s\n", flush=True)
+    return outcomes
 
 
 def main(arguments):
     options = parse(arguments)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # the suites end first
     chosen = [suite for suite in SUITES if not options.only or suite.name in options.only]
-    outcomes = {}
     try:
         if options.record:
+            build = build_earlier(releases()[options.record], ("trouped", "troupe"))
             with tempfile.TemporaryDirectory(prefix="troupe-record-") as folder:
-                build = build_earlier(releases()[options.record])
-                print(f"recorded in {record(options.record, build, pathlib.Path(folder))}")
+                for recorded in record(options.record, build, pathlib.Path(folder)):
+                    print(f"recorded {recorded}")
             return 0
-        commits = [short_name(commit) for commit in ([options.earlier] if options.earlier else releases().values())]
-        new = build_this()
-        for commit in commits:
-            outcomes |= try_commit(commit, chosen, options.jobs, new)
-        if not outcomes:
-            raise ValueError("no suite has run")
+        outcomes = try_last_release(chosen, options.jobs)
     except (ValueError, RuntimeError, OSError, subprocess.CalledProcessError) as error:
         print(f"tests/compat: cannot run: {error}", file=sys.stderr)
         return 2

@@ -8,14 +8,17 @@ from support.cluster import Cluster
 from support.other_commit import run
 from support.programs import CHECKOUT
 
-from . import agent_data, basic_data, indexed_data, tuned_data
-from .answers import send
+from . import agent_data, basic_data, earlier_model_data, first_data, held_cluster, indexed_data, lagging_cluster
+from . import tuned_data
 from .caller import Caller
-from .recording import OPENINGS, RELEASES, opened, replay, start_empty, troupe
+from .recording import OPENINGS, RELEASES, archived_name, asking, opened, replay, start_empty, troupe
 
-# Each has the feature LEVEL that it needs, its DIRECTORY in that of the release, write() and ask_everything().
-# It may have further settings for [storage] in STORAGE.
+# A data set is a module with its DIRECTORY in that of the release, write() and ask_everything(). It may have further
+# settings in STORAGE, other settings in EMBEDDING, fewer OPENINGS, a number of NODES, and install() for what the server
+# needs. Those of the first list have a feature LEVEL, and are recorded for every release that has it.
 DATA_SETS = (basic_data, indexed_data, tuned_data, agent_data)
+OF_ONE_RELEASE = {"0.1.0": first_data, "0.2.0": lagging_cluster, "0.5.0": held_cluster,
+                  "0.6.0+fixes": earlier_model_data}
 SETTINGS = {
     "storage": {"segment_bytes": "16KiB", "reserve_bytes": "128KiB", "snapshot_keep_entries": 0,
                 "history_keep_time": "365d"},
@@ -27,31 +30,39 @@ CLOCK_SHIFT_NS = 200 * 365 * 86400 * 10**9
 
 
 def feature_level(build, folder):
-    with Cluster(folder, size=1, settings=SETTINGS, build=build) as cluster:
-        start_empty(cluster)
-        return cluster.nodes[0].status()["feature_level"]
+    """0 for the release that had no levels."""
+    with Cluster(folder, size=1, build=build) as cluster:
+        (member,) = cluster.start().nodes[0].status()["members"]
+        return member.get("known_feature_level", 0)
 
 
-def write_data(data_set, build, folder):
+def write_data(data_set, openings, build, folder):
     """Makes data.tar.xz in the folder."""
     run(["c++", "-std=c++20", "-shared", "-fPIC", CHECKOUT / "tests/crash/shifted_clock.cpp", "-o", "clock.so"], folder)
     (folder / "shift").write_bytes(struct.pack("q", CLOCK_SHIFT_NS))
     future = {"LD_PRELOAD": str(folder / "clock.so"), "SHIFTED_CLOCK_FILE": str(folder / "shift")}
-    settings = {**SETTINGS, "storage": SETTINGS["storage"] | getattr(data_set, "STORAGE", {})}
-    with Cluster(folder / "cluster", size=1, settings=settings, environment=future, build=build) as cluster:
-        (node,) = cluster.nodes
+    settings = {**SETTINGS, "storage": SETTINGS["storage"] | getattr(data_set, "STORAGE", {}),
+                "embedding": getattr(data_set, "EMBEDDING", SETTINGS["embedding"])}
+    size = getattr(data_set, "NODES", 1)
+    with Cluster(folder / "cluster", size=size, settings=settings, environment=future, build=build) as cluster:
         start_empty(cluster)
-        tokens = {}
-        data_set.write(Caller(lambda request: send(node.http_port, request, tokens)), node, tokens)
-        assert node.terminate() == 0, node.process.log()
+        leader, tokens = cluster.leader(), {}
+        data_set.write(Caller(asking(leader, tokens)), leader, tokens)
+        for node in cluster.running():
+            assert node.terminate() == 0, node.process.log()
+        setup = {"settings": settings, "tokens": tokens}
+        if size > 1:  # Members find each other by the addresses in their logs.
+            setup["ports"] = [(node.http_port, node.peer_port) for node in cluster.nodes]
+        (folder / "setup.json").write_text(json.dumps(setup))
         with tarfile.open(folder / "data.tar.xz", "w:xz") as archive:
-            archive.add(node.data_dir, "data", filter=without_owner)
-            # Only after the directory was copied: a backup writes a snapshot, which would take in the second half.
-            node.start().wait_ready()
-            troupe(build, "--endpoints", f"127.0.0.1:{node.peer_port}", "backup", folder / "backup.snap")
-            (folder / "setup.json").write_text(json.dumps({"settings": settings, "tokens": tokens}))
-            for name in ("backup.snap", "setup.json"):
-                archive.add(folder / name, name, filter=without_owner)
+            archive.add(folder / "setup.json", "setup.json", filter=without_owner)
+            for node in cluster.nodes:
+                archive.add(node.data_dir, archived_name(node), filter=without_owner)
+            if "backup-as-new-cluster" in openings:
+                # Only after the directory was copied: a backup writes a snapshot, which would take in the second half.
+                leader.start().wait_ready()
+                troupe(build, "--endpoints", f"127.0.0.1:{leader.peer_port}", "backup", folder / "backup.snap")
+                archive.add(folder / "backup.snap", "backup.snap", filter=without_owner)
 
 
 def without_owner(member):
@@ -62,9 +73,12 @@ def without_owner(member):
 def files_of(data_set, build, folder):
     """name -> content"""
     folder.mkdir()
-    write_data(data_set, build, folder)
+    if hasattr(data_set, "install"):
+        data_set.install(build)
+    openings = getattr(data_set, "OPENINGS", OPENINGS)
+    write_data(data_set, openings, build, folder)
     files = {"data.tar.xz": (folder / "data.tar.xz").read_bytes()}
-    for opening in OPENINGS:
+    for opening in openings:
         with opened(folder, opening, folder / opening, build) as ask:
             call = Caller(ask, () if opening == "data-directory" else ("troupe-cluster-id",))
             data_set.ask_everything(call, opening)
@@ -76,12 +90,17 @@ def files_of(data_set, build, folder):
 
 
 def record(release, build, folder):
-    """Records the programs of a build, with `folder` for temporary files. Returns the new folder in RELEASES."""
+    """Records the data sets that the release still lacks, with `folder` for temporary files. Yields their folders."""
     level = feature_level(build, folder / "level")
-    files = {RELEASES / release / data_set.DIRECTORY / name: content
-             for data_set in DATA_SETS if data_set.LEVEL <= level
-             for name, content in files_of(data_set, build, folder / data_set.__name__).items()}
-    for path, content in files.items():
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(content)
-    return RELEASES / release
+    data_sets = [data_set for data_set in DATA_SETS if data_set.LEVEL <= level]
+    if release in OF_ONE_RELEASE:
+        data_sets.append(OF_ONE_RELEASE[release])
+    for data_set in data_sets:
+        target = RELEASES / release / data_set.DIRECTORY
+        if (target / "data.tar.xz").exists():
+            continue
+        files = files_of(data_set, build, folder / data_set.__name__)
+        target.mkdir(parents=True, exist_ok=True)
+        for name, content in files.items():
+            (target / name).write_bytes(content)
+        yield target

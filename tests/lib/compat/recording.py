@@ -1,10 +1,10 @@
-"""What is kept of a release in releases/VERSION, and the ways in which a node is started from it.
+"""What is kept of a release in releases/VERSION, and the ways in which nodes are started from it.
 
   data.tar.xz    a data directory, a backup, and setup.json with the settings of the node and the tokens of its users
-  OPENING.jsonl  for each of OPENINGS, requests and what the release answered, in their order
+  OPENING.jsonl  for each of OPENINGS that was recorded, requests and what the release answered, in their order
 
-These are of basic_data.py. The directories `indexed` (from 0.3.0 on), `tuned` (from 0.4.0 on) and `agents` (from 0.5.0
-on) have the same files for indexed_data.py, tuned_data.py and agent_data.py.
+Each data set of record.py has these files in a directory of its own. The archive of a cluster has a data directory for
+each node, and its setup.json has their ports.
 """
 
 import contextlib
@@ -35,32 +35,61 @@ def troupe(build, *arguments):
     assert done.returncode == 0, f"{' '.join(command)}: exit code {done.returncode}\n{done.stdout}{done.stderr}"
 
 
-def start_empty(cluster):
-    """Starts a new cluster of one node, and waits until it has its newest feature level and its embedding model."""
-    (node,) = cluster.start().nodes
-
+def wait_level_and_model(node):
+    """Waits until the cluster has an embedding model, and the newest feature level if the release has levels."""
     def settled():
         status = node.status()
-        return status["search"]["model"] and status["feature_level"] == status["members"][0]["known_feature_level"]
+        known = status["members"][0].get("known_feature_level")
+        return status["search"]["model"] and status.get("feature_level") == known
 
     wait_until(settled, 30, "the feature level and the embedding model")
 
 
-@contextlib.contextmanager
-def started(release, opening, folder, build=None):
-    """Yields a node of `build` that has the data of the release, and the tokens of its users.
+def start_empty(cluster):
+    """Starts a new cluster, and waits until it has its newest feature level and its embedding model."""
+    for node in cluster.start().nodes:
+        wait_level_and_model(node)
 
-    The node's log is cluster/n1.log in `folder`.
+
+def upgraded(settings):
+    """The settings of a release, after the steps that CHANGELOG.md asks of its operator."""
+    embedding = {"provider" if name == "maker" else name: value for name, value in settings["embedding"].items()}
+    return {**settings, "embedding": embedding}
+
+
+@contextlib.contextmanager
+def unpacked(release, folder, build=None):
+    """Yields a cluster of `build` that has the settings of the release and is not started, and the users' tokens.
+
+    The log of its first node is cluster/n1.log in `folder`.
     """
     with tarfile.open(release / "data.tar.xz") as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)
         archive.extractall(folder)
     setup = json.loads((folder / "setup.json").read_text())
-    with Cluster(folder / "cluster", size=1, settings=setup["settings"], build=build) as cluster:
-        (node,) = cluster.nodes
+    settings = setup["settings"] if build else upgraded(setup["settings"])
+    with Cluster(folder / "cluster", size=1, ports=setup.get("ports"), settings=settings, build=build) as cluster:
+        yield cluster, setup["tokens"]
+
+
+def archived_name(node):
+    """The name of the node's data directory in data.tar.xz."""
+    return "data" if len(node.cluster.nodes) == 1 else node.id
+
+
+def take_data_directories(cluster, folder):
+    for node in cluster.nodes:
+        (folder / archived_name(node)).rename(node.data_dir)
+
+
+@contextlib.contextmanager
+def started(release, opening, folder, build=None):
+    """Yields a running node of unpacked() that has the data of the release, and the tokens of its users."""
+    with unpacked(release, folder, build) as (cluster, tokens):
+        node = cluster.nodes[0]
         peer = f"127.0.0.1:{node.peer_port}"
         if opening == "data-directory":
-            (folder / "data").rename(node.data_dir)
+            take_data_directories(cluster, folder)
             cluster.start()
         elif opening == "backup-as-new-cluster":
             troupe(build, "restore", "--snapshot", folder / "backup.snap", "--new-dir", node.data_dir,
@@ -69,14 +98,19 @@ def started(release, opening, folder, build=None):
         else:
             start_empty(cluster)
             troupe(build, "--endpoints", peer, "restore", folder / "backup.snap")
-        yield node, setup["tokens"]
+        yield node, tokens
+
+
+def asking(node, tokens):
+    """A function that sends a request to the node."""
+    return lambda request: send(node.http_port, request, tokens)
 
 
 @contextlib.contextmanager
 def opened(release, opening, folder, build=None):
     """Yields a function that sends a request to the node of started()."""
     with started(release, opening, folder, build) as (node, tokens):
-        yield lambda request: send(node.http_port, request, tokens)
+        yield asking(node, tokens)
 
 
 def exchanges(release, opening):

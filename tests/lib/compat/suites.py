@@ -1,4 +1,4 @@
-"""The tests of an earlier commit, run against the server of this checkout with the clients of either."""
+"""The tests of the last release, run against the server of this checkout with the clients of either."""
 
 import contextlib
 import dataclasses
@@ -44,7 +44,7 @@ class Suite:
     with_npm: tuple = ()  # further parts of the earlier checkout, with their packages from npm
 
     def files(self, source):
-        """Its test files in a checkout; none if they came later."""
+        """Its test files in a checkout."""
         return sorted(str(file.relative_to(source)) for pattern in self.patterns
                       for file in (source / self.folder).glob(pattern))
 
@@ -72,32 +72,8 @@ SUITES = (
           "tests/process", ("test_etcd_*.py",), new_restore=True, with_npm=("tests/etcd3", "tests/data/etcd")),
 )
 
-# Earlier tests that expect a wrong result: (suite, test) -> words of the correction's entry in CHANGELOG.md.
-# Commits that have the entry run the test.
-CORRECTED = {
-    ("etcd", "test_etcd_access.py::test_a_lease_belongs_to_the_user_of_the_certificate"):
-        "never calls a live lease expired",
-    ("backup", "test_backup.py::test_keys_that_end_do_so_after_a_restore_or_an_import"):
-        "attach keys to leases only in the cluster that they come from",
-    **{(suite, f"test_python_new_cluster.py::{test}[{client}]"):
-       "differ between clusters from feature level 12 on"
-       for test in ("test_the_number_of_a_lease_object_belongs_to_its_cluster",
-                    "test_the_leases_of_the_new_cluster_are_left_alone")
-       for suite in ("python", "python-new-library") for client in ("blocking", "asyncio")},
-    ("etcd", "test_etcd_ctl.py::test_what_is_not_implemented_names_the_command_for_it[snapshot"):
-        "etcd's tools work",
-    **{("etcd", test): "`etcdctl user`, `role` and `auth`"
-       for test in (*(f"test_etcd_ctl.py::test_what_is_not_implemented_names_the_command_for_it[{command} "
-                      for command in ("user", "role", "auth")),
-                    "test_etcd_replay.py::test_the_answers_are_those_of_etcd[semantics]")},
-}
-# Earlier tests that expect the former text of a message, which is no promise.
-REWORDED = {
-    ("scripts", "test_cli_files.py::test_a_mistake_is_named_with_its_place_in_the_file[too deep]"):
-        "the message has other words",
-    ("scripts", "test_cli_help.py::test_the_examples_run_against_a_node"):
-        "it runs the examples of the new help, and cannot prepare a node for new commands",
-}
+# Tests of the release that a deliberate break makes fail: (suite, test) -> words of the break's entry in CHANGELOG.md.
+CORRECTED = {}
 
 
 @dataclasses.dataclass
@@ -114,10 +90,7 @@ class Run:
     def __init__(self, suite, folder, earlier_build, new_build):
         self.suite, self.folder = suite, folder
         self._copy(earlier_build, new_build)
-        changelog = (earlier_build.parents[1] / "CHANGELOG.md").read_text(encoding="utf-8")
-        self.left_out = {test: words for (name, test), words in CORRECTED.items()
-                         if name == suite.name and words not in changelog}
-        self.left_out |= {test: why for (name, test), why in REWORDED.items() if name == suite.name}
+        self.left_out = {test: words for (name, test), words in CORRECTED.items() if name == suite.name}
         self.variables = {"TROUPE_BUILD_DIR": str(folder / "build"), "PYTHONPATH": str(folder / "client/python")}
         if suite.with_npm == JAVASCRIPT:
             self.runner, command = ["node", "--test"], ["sh", "-c", NODE_TEST, "sh"]

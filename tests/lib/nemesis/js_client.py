@@ -9,7 +9,6 @@ from support.programs import CHECKOUT
 
 from .nodes import HTTP_PORT, dies_with_us
 
-LEVEL = 8  # of release 0.2.0, the oldest that the client knows
 SETTINGS = '[embedding]\nprovider = "client"\nname = "js@1"\ndimension = 2\nmetric = "l2"\n'
 
 

@@ -117,7 +117,7 @@ class Run:
             self.watchers = [watches.Watcher(self.cluster.nodes, self.shared, self.random.getrandbits(64)) for _ in range(3)]
         if level >= LEASES_LEVEL:
             self.holders = [LockClient(language, self.cluster, self.shared, self.locks, self.random.getrandbits(64), self.options.ignore_lost)
-                            for language in ("Python", "C++", "Python", "C++")]
+                            for language in ("Python", "C++" if self.options.caf_clients else "Python") * 2]
         if self.options.etcd_locks:
             self.etcd_holders = [EtcdLockClient(self.cluster.nodes, self.shared, self.etcd_locks, self.random.getrandbits(64), self.options.ignore_lost)
                                  for _ in range(4)]

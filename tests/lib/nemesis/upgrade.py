@@ -1,7 +1,6 @@
 """tests/upgrade: replaces nodes of an earlier commit by nodes of this one under load, and checks the history of the clients."""
 
 import argparse
-import contextlib
 import os
 import pathlib
 import random
@@ -10,14 +9,12 @@ import subprocess
 import tempfile
 import time
 
-from support.other_commit import build_commit, releases, short_name
+from support.other_commit import build_commit, last_release, releases, short_name
 from support.programs import CHECKOUT, build_missing, program
 
 from . import js_client
 from .main import PROGRAMS, Run, run_and_judge
 from .network import CannotIsolate, Network
-
-LEVELS_CAME_WITH = "base/feature_level.hpp"
 
 
 def parse(arguments):
@@ -29,8 +26,8 @@ def parse(arguments):
                                      "The feature level is held while the nodes are replaced, and each time one node is killed instead "
                                      "of stopped. Then the test raises the level, compares the replicas, and checks that the earlier "
                                      "build refuses the directory.")
-    parser.add_argument("--from", dest="earlier", metavar="COMMIT", help="the earlier commit (default: each release since 0.2.0, the oldest commit from which a running cluster can be "
-                        "upgraded, and with all nodes stopped the last one without feature levels)")
+    parser.add_argument("--from", dest="earlier", metavar="COMMIT", help="the earlier commit (default: each release); "
+                        "one before the last release is upgraded only with all nodes stopped")
     parser.add_argument("--from-build", metavar="FOLDER", help="a build folder with the earlier bin/trouped, in place of --from")
     parser.add_argument("--pause-s", type=float, default=3.0, help="how long clients work after each step")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
@@ -44,11 +41,10 @@ def parse(arguments):
     return options
 
 
-def commit_that_added(path):
-    found = subprocess.run(["git", "-C", CHECKOUT, "log", "--diff-filter=A", "--format=%H", "--", path], capture_output=True, text=True, check=True).stdout.split()
-    if not found:
-        raise ValueError(f"git does not know when {path} came; this needs a clone with its history")
-    return found[-1]
+def kinds_from(commit):
+    """A running cluster is upgraded from the last release, and a stopped one from any."""
+    is_recent = subprocess.run(["git", "-C", CHECKOUT, "merge-base", "--is-ancestor", last_release(), commit], check=False).returncode == 0
+    return (WhileItWorks, WithAStop) if is_recent else (WithAStop,)
 
 
 def trouped_of(commit):
@@ -58,11 +54,11 @@ def trouped_of(commit):
 
 def upgrades(options):
     """Each kind of upgrade with the server that it begins with."""
-    if options.earlier or options.from_build:
-        earlier = trouped_of(options.earlier) if options.earlier else program("trouped", build=pathlib.Path(options.from_build).resolve())
+    if options.from_build:
+        earlier = program("trouped", build=pathlib.Path(options.from_build).resolve())
         return [(WhileItWorks, earlier), (WithAStop, earlier)]
-    first = commit_that_added(LEVELS_CAME_WITH)
-    return [*((WhileItWorks, trouped_of(commit)) for commit in (*releases().values(), first)), (WithAStop, trouped_of(f"{first}^"))]
+    servers = {commit: trouped_of(commit) for commit in ([options.earlier] if options.earlier else releases().values())}
+    return [(kind, server) for commit, server in servers.items() for kind in kinds_from(commit)]
 
 
 def accepts(trouped, lines):
@@ -74,22 +70,15 @@ def accepts(trouped, lines):
 
 
 class Upgrade(Run):
-    """Runs clients while steps() replaces nodes."""
+    """Runs clients while _break_things() replaces nodes."""
 
     def __init__(self, options, folder, network, earlier):
         options.etcd_clients = accepts(earlier, 'etcd = "127.0.0.1:2379"')
         super().__init__(options, folder, network)
-        if accepts(earlier, js_client.SETTINGS):
-            with open(self.cluster.config_path, "a", encoding="utf-8") as config:
-                config.write(js_client.SETTINGS)
         self.earlier = earlier
         self.this = program("trouped")
         for node in self.cluster.nodes:
             node.program = earlier
-
-    def _break_things(self):
-        with js_client.working(self.cluster) if (self.cluster.level() or 0) >= js_client.LEVEL else contextlib.nullcontext():
-            self.steps()
 
     def say(self, what):
         print(f"{time.strftime('%H:%M:%S')} {what}", flush=True)
@@ -126,7 +115,16 @@ class Upgrade(Run):
 class WhileItWorks(Upgrade):
     """Replaces one node after the other, then back, then forward again. After the feature level has risen the earlier version refuses the folder."""
 
-    def steps(self):
+    def __init__(self, options, folder, network, earlier):
+        super().__init__(options, folder, network, earlier)
+        with open(self.cluster.config_path, "a", encoding="utf-8") as config:
+            config.write(js_client.SETTINGS)
+
+    def _break_things(self):
+        with js_client.working(self.cluster):
+            self._there_and_back()
+
+    def _there_and_back(self):
         self.work()
         before = self.cluster.level()
         assert before is not None, "the nodes do not agree on a feature level"
@@ -159,7 +157,7 @@ class WhileItWorks(Upgrade):
 class WithAStop(Upgrade):
     """Stops all nodes, replaces them and starts them."""
 
-    def steps(self):
+    def _break_things(self):
         time.sleep(self.options.pause_s)
         for node in self.cluster.nodes:
             node.terminate()

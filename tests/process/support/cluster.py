@@ -127,11 +127,12 @@ class Cluster:
     `settings` are tables of the cluster file: {"storage": {"segment_bytes": "64KiB"}}.
     `environment` is added to that of every node. `build`: folder of the build whose server runs, as program() has it.
     `etcd`: each node has a port for etcd's clients; the tables "etcd.tls" and "etcd" of `settings` are its settings.
+    `ports`: the HTTP port and the peer port of each node, in place of `size` nodes on free ports.
     """
 
     storage = {}  # defaults for that table of `settings`
 
-    def __init__(self, folder, size=3, settings=None, environment=None, build=None, etcd=False):
+    def __init__(self, folder, size=3, settings=None, environment=None, build=None, etcd=False, ports=None):
         self.folder = pathlib.Path(folder)
         self.folder.mkdir(parents=True, exist_ok=True)
         self.environment = environment or {}
@@ -139,7 +140,8 @@ class Cluster:
         self.tls = None  # the ssl.SSLContext for requests, if the settings have [http.tls]
         self.token = None  # for requests, if access control is on
         self.config_path = self.folder / "cluster.toml"
-        self.nodes = [Node(self, f"n{number + 1}", free_port(), free_port()) for number in range(size)]
+        ports = ports or [(free_port(), free_port()) for _ in range(size)]
+        self.nodes = [Node(self, f"n{number}", *pair) for number, pair in enumerate(ports, 1)]
         for node in self.nodes if etcd else []:
             node.etcd_port = free_port()
         self.config_path.write_text(self._config_text(settings or {}), encoding="utf-8")

@@ -19,9 +19,13 @@ CHECKOUT = pathlib.Path(__file__).resolve().parents[3]
 
 
 def releases():
-    """version -> commit, from CHANGELOG.md, the newest first. Without 0.1.0, whose nodes cannot run beside later ones."""
-    found = re.findall(r"(?m)^## (\d+\.\d+\.\d+) .*\n\nCommit (\w+)", (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8"))
-    return {version: commit for version, commit in found if version != "0.1.0"}
+    """version -> commit, from CHANGELOG.md, the newest first."""
+    return dict(re.findall(r"(?m)^## (\d\S+) .*\n\nCommit (\w+)", (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8")))
+
+
+def last_release():
+    """The commit whose programs this checkout keeps working."""
+    return next(iter(releases().values()))
 
 
 def short_name(commit):

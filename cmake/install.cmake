@@ -2,8 +2,7 @@
 #
 #   component    package              contents
 #   server       troupe               programs, manual pages, completion; in the package also the service and its files
-#   model-minilm troupe-model-minilm  all-MiniLM-L6-v2, for model_dir
-#   model-en     troupe-model-en      Universal Sentence Encoder lite, for model_file
+#   model-minilm troupe-model-minilm  the built-in model, all-MiniLM-L6-v2
 #   python       python3-troupe       the Python client
 #   client-dev   libtroupe-client-dev the C++ client
 #
@@ -62,8 +61,6 @@ install(FILES deploy/debian/troupe.service DESTINATION lib/systemd/system COMPON
 
 install(DIRECTORY build/model/all-MiniLM-L6-v2 DESTINATION ${CMAKE_INSTALL_DATADIR}/troupe
   COMPONENT model-minilm EXCLUDE_FROM_ALL)
-install(FILES build/model/use-lite-en.troupe-model DESTINATION ${CMAKE_INSTALL_DATADIR}/troupe
-  COMPONENT model-en EXCLUDE_FROM_ALL)
 install(DIRECTORY client/python/troupe DESTINATION lib/python3/dist-packages
   COMPONENT python EXCLUDE_FROM_ALL PATTERN __pycache__ EXCLUDE)
 
@@ -132,13 +129,7 @@ troupe_package(model-minilm NAME troupe-model-minilm SECTION database ARCHITECTU
   SUMMARY "English model all-MiniLM-L6-v2 for semantic search in troupe"
   DESCRIPTION
 "With this embedding model troupe finds English values by their meaning. The
-setting model_dir in the table [embedding] of the cluster file selects it."
-  SUGGESTS troupe)
-troupe_package(model-en NAME troupe-model-en SECTION database ARCHITECTURE_ALL
-  SUMMARY "earlier English model for semantic search in troupe"
-  DESCRIPTION
-"Universal Sentence Encoder lite, which troupe uses if the table [embedding] of
-the cluster file names no model. troupe-model-minilm gives better results."
+setting provider = 'builtin' in the table [embedding] selects it."
   SUGGESTS troupe)
 set(control ${PROJECT_SOURCE_DIR}/deploy/debian/python3-troupe)
 troupe_package(python NAME python3-troupe SECTION python ARCHITECTURE_ALL

@@ -28,7 +28,7 @@ enum class embedding_provider : std::uint8_t {
 /// any member are different models, whose vectors are never compared with each other.
 struct embedding_model {
   embedding_provider provider = embedding_provider::none;
-  std::string name; ///< with its version, "use-lite-en@0.2.0.1"; at most limits::model_name_bytes_max bytes
+  std::string name; ///< with its version, such as "e5-small@1"; at most limits::model_name_bytes_max bytes
   std::uint32_t dimension = 0; ///< 1 to limits::vector_dimension_max; 0 with provider none
   vector_metric metric = vector_metric::cosine;
   // Part of feature level 9, unless all three have their defaults.

@@ -150,9 +150,8 @@ struct request_members {
 /// [embedding]: the cluster's embedding model. If the files of the nodes differ, the leader's counts.
 struct embedding_settings {
   embedding_provider provider = embedding_provider::none;
-  std::string model_file;      ///< builtin; relative paths as in data_dir; empty: the installed model
-  std::string name;            ///< client and http: of the model, with its version
-  std::uint32_t dimension = 0; ///< client and http: floats in a vector; 0: not given
+  std::string name;                             ///< client and http: of the model, with its version
+  std::uint32_t dimension = 0;                  ///< client and http: floats in a vector; 0: not given
   vector_metric metric = vector_metric::cosine; ///< client and http
   std::string url;                              ///< http: address of the endpoint
   std::string api_key_file;                     ///< http: holds the bearer token; empty: none is sent
@@ -160,15 +159,15 @@ struct embedding_settings {
   std::uint64_t retries = 3;                    ///< http: attempts after the first one
   bool replace = false; ///< may drop vectors of clients for another model, and all vectors for provider none
   std::uint64_t passage_bytes = 2'000;    ///< http: longer texts are split into passages
-  std::string query_prefix;               ///< http, model_dir: put in front of each query
-  std::string document_prefix;            ///< http, model_dir: put in front of each passage of a value
+  std::string query_prefix;               ///< http, builtin: put in front of each query
+  std::string document_prefix;            ///< http, builtin: put in front of each passage of a value
   bool send_dimensions = false;           ///< http: requests have `dimension` as their member "dimensions"
   std::uint64_t batch_values = 32;        ///< http: the most values in a batch, and passages in a request
   std::uint64_t concurrent_requests = 32; ///< http: for queries, and as many for writes with embed=sync
   std::string api_key_header; ///< http: the header that has the bare key; empty: Authorization, as a bearer
   std::string proxy;          ///< http: its URL; empty: none
   std::string ca_file;        ///< http: the authorities to trust, as PEM; empty: those of the system
-  std::string model_dir = {}; ///< builtin: a BERT model in the Hugging Face layout, in place of model_file
+  std::string model_dir = {}; ///< builtin: a BERT model in the Hugging Face layout; empty: the installed one
   bool bundled = false;       ///< no setting: nothing names a model, and model_dir is the archive's
   std::uint64_t threads = 0;  ///< builtin; 0: as many as the node may use cores
   request_members query_members = {};    ///< http

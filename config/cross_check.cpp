@@ -114,15 +114,6 @@ struct provider_key {
   bool needed;
 };
 
-void check_builtin(draft& all, const std::string& section) {
-  const bool has_dir = all.set_at.contains(section + ".model_dir");
-  if (has_dir && all.set_at.contains(section + ".model_file"))
-    all.problems.add(all.where(section + ".model_dir"), "and model_file both name a model; remove one");
-  for (const auto& name : {section + ".query_prefix", section + ".document_prefix"})
-    if (!has_dir && all.set_at.contains(name) && !all.problems.blames(all.where(name)))
-      all.problems.add(all.where(name), "needs model_dir, or provider = \"http\"");
-}
-
 void check_embedding(draft& all, const std::string& alias, const embedding_settings& e) {
   using enum embedding_provider;
   const auto section = model_section(alias);
@@ -135,8 +126,7 @@ void check_embedding(draft& all, const std::string& alias, const embedding_setti
   if (!alias.empty() && e.provider == http && all.set_at.contains(section + ".replace"))
     all.problems.add(all.where(section + ".replace"),
                      "has no effect on a named model with provider = \"http\"");
-  const provider_key keys[] = {{"model_file", {builtin}, false},
-                               {"model_dir", {builtin}, false},
+  const provider_key keys[] = {{"model_dir", {builtin}, false},
                                {"name", {client, http}, true},
                                {"dimension", {client, http}, true},
                                {"metric", {client, http}, false},
@@ -172,7 +162,6 @@ void check_embedding(draft& all, const std::string& alias, const embedding_setti
                                             in_quotes(to_string(e.provider)));
     }
   }
-  if (e.provider == builtin) check_builtin(all, section);
   if (e.provider == http && !e.api_key_header.empty() && !all.set_at.contains(section + ".api_key_file"))
     all.problems.add(all.where(section + ".api_key_header"), "needs api_key_file");
 }

@@ -17,7 +17,7 @@ namespace troupe::config {
 namespace {
 
 /// Keys that do not exist on purpose although users may look for them, and the reason.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 9> absent_on_purpose{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 10> absent_on_purpose{{
     {"sync", "an acknowledged write is always synced; there is no such switch"},
     {"fsync", "an acknowledged write is always synced; there is no such switch"},
     {"no_sync", "an acknowledged write is always synced; there is no such switch"},
@@ -31,6 +31,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 9> absent_on
     {"idempotency_keys", "bounds of idempotency keys are part of the command format, not a setting"},
     {"dimensions",
      "write dimension, and send_dimensions = true to ask the endpoint for vectors of that length"},
+    {"model_file",
+     "its model, use-lite-en, has been removed; install troupe-model-minilm and delete this line, "
+     "and all values are embedded again with all-MiniLM-L6-v2"},
 }};
 
 /// toml++ makes a nested table for each dot of a key, without a limit, and destroys them recursively: a few

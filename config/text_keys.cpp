@@ -20,10 +20,6 @@ std::string without_password(const std::string& url) {
   return at == std::string::npos || colon > at ? url : url.substr(0, colon) + ":***" + url.substr(at);
 }
 
-bool uses_model_file(const settings& all) {
-  return all.embedding.provider == embedding_provider::builtin && all.embedding.model_dir.empty();
-}
-
 bool uses_outside_model(const settings& all) {
   return all.embedding.provider == embedding_provider::client ||
          all.embedding.provider == embedding_provider::http;
@@ -141,13 +137,9 @@ std::vector<text_key> embedding_text_keys() {
        "Where vectors come from. `\"builtin\"`: the nodes run a model. `\"http\"`: an endpoint with OpenAI's "
        "interface computes them. `\"client\"`: clients send them with the values. `\"none\"`: there are no "
        "vectors."},
-      {"embedding", "model_dir", one_text(&embedding_settings::model_dir, parse_path), "none",
-       "For `builtin`: the directory of a BERT model, such as `/usr/share/troupe/all-MiniLM-L6-v2`. Every "
-       "node needs the same files."},
-      {"embedding", "model_file", one_text(&embedding_settings::model_file, parse_path), "the installed file",
-       "For `builtin` without `model_dir`: the file of the model `use-lite-en`. The installed file is "
-       "`../share/troupe/use-lite-en.troupe-model`, seen from the directory of the program `trouped`.",
-       text_printing{.only_if = uses_model_file, .if_empty = empty_value::printed}},
+      {"embedding", "model_dir", one_text(&embedding_settings::model_dir, parse_path), "the installed model",
+       "For `builtin`: the directory of a BERT model. Every node needs the same files. The installed model "
+       "is `../share/troupe/all-MiniLM-L6-v2`, seen from the directory of the program `trouped`."},
       {"embedding", "name", one_text(&embedding_settings::name, parse_model_name), "none",
        "Required for `client` and `http`: the model with its version, in at most 128 bytes. `http` sends it "
        "as `model`.",
@@ -174,11 +166,11 @@ std::vector<text_key> embedding_text_keys() {
        "For `http`: a PEM file of at most 1 MiB with the only CAs to trust for the endpoint and an HTTPS "
        "proxy."},
       {"embedding", "query_prefix", one_text(&embedding_settings::query_prefix, parse_text_prefix), "none",
-       "For `http` and `model_dir`: up to 1,024 bytes that are put before each query, such as `\"query: \"` "
+       "For `http` and `builtin`: up to 1,024 bytes that are put before each query, such as `\"query: \"` "
        "for e5 or `\"search_query: \"` for nomic."},
       {"embedding", "document_prefix", one_text(&embedding_settings::document_prefix, parse_text_prefix),
        "none",
-       "For `http` and `model_dir`: up to 1,024 bytes that are put before each passage of a value, such as "
+       "For `http` and `builtin`: up to 1,024 bytes that are put before each passage of a value, such as "
        "`\"passage: \"` for e5 or `\"search_document: \"` for nomic."},
       {"embedding", "query_members", request_table{&embedding_settings::query_members}, "none",
        "For `http`: a table of further members of each request for a query, such as `{ input_type = "

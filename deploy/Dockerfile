@@ -2,9 +2,8 @@
 #   docker build --file deploy/Dockerfile --tag troupe .
 # This builds the packages in a first stage, which takes some minutes. To use packages that deploy/package has made:
 #   docker build --file deploy/Dockerfile --tag troupe --build-context packages=build/packages .
-# Without arguments a container is a single node with the earlier model. Start a new one with all-MiniLM-L6-v2:
-#   docker run --publish 127.0.0.1:8000:8000 --volume troupe:/var/lib/troupe troupe \
-#     --config /usr/share/troupe/minilm.toml --host 0.0.0.0 --data-dir /var/lib/troupe/node
+# Without arguments a container is a single node:
+#   docker run --publish 127.0.0.1:8000:8000 --volume troupe:/var/lib/troupe troupe
 
 FROM debian:12 AS build
 COPY . /source
@@ -17,18 +16,16 @@ FROM debian:12-slim
 # A number of its own, so that a later image owns the volumes of this one. Kubernetes wants to see that it is not 0.
 RUN groupadd --system --gid 10700 troupe && \
     useradd --system --uid 10700 --gid troupe --no-create-home --home-dir /var/lib/troupe --shell /usr/sbin/nologin troupe
-# troupe-model-en: volumes and configuration files of earlier images keep their model.
 ARG TARGETARCH
-COPY --from=packages /troupe_*${TARGETARCH}.deb /troupe-model-minilm_*.deb /troupe-model-en_*.deb /packages/
+COPY --from=packages /troupe_*${TARGETARCH}.deb /troupe-model-minilm_*.deb /packages/
 # ca-certificates: to verify an embedding endpoint with HTTPS.
 # Mode 1777: a new volume inherits it, so any user id can make its data directory there.
 RUN apt-get update && \
     apt-get install --yes --no-install-recommends /packages/*.deb ca-certificates openssl && \
     install --directory --owner=troupe --group=troupe --mode=1777 /certificates /var/lib/troupe && \
     rm -r /packages /var/lib/apt/lists/*
-# Without a configuration file a node uses the earlier model. With --config and this file it uses the better one.
-RUN printf '[embedding]\nprovider = "builtin"\nmodel_dir = "/usr/share/troupe/all-MiniLM-L6-v2"\n' \
-    > /usr/share/troupe/minilm.toml
+# Containers that were started by the manual of 0.6.0 name this file. It changes nothing.
+RUN printf '[embedding]\nprovider = "builtin"\n' > /usr/share/troupe/minilm.toml
 USER 10700
 WORKDIR /var/lib/troupe
 # For command lines that replace CMD (docs/operate/install.md, "In containers").

@@ -23,11 +23,11 @@ struct builtin_model {
   std::vector<std::string> warnings = {}; ///< of settings in its files that are not used
 };
 
-/// Opens model_dir, or else model_file. An error names the setting and the reason.
+/// Opens model_dir. An error names the setting and the reason.
 result<builtin_model> open_builtin_model(const config::embedding_settings& e);
 
-/// Names an installed model where the configuration names none. These are in PREFIX/share/troupe, beside the
-/// programs in PREFIX/bin.
+/// Gives the installed all-MiniLM-L6-v2 to each built-in provider without model_dir, and to an installed node
+/// without a configuration file. It is in PREFIX/share/troupe, beside the programs in PREFIX/bin.
 result<void> choose_installed_model(config::node_config& config, bool has_file);
 
 /// Tells a user how to give the cluster a model. The text ends the refusals of requests that need one.

@@ -9,11 +9,12 @@ from urllib.parse import urlencode
 
 from compare_lib.systems import TEXT_INDEX, Troupe
 from support.deadline import wait_until
-from support.programs import MODEL, MODEL_DIR
+from support.programs import MODEL_DIR
 
 HITS = 10
 TEXT, MEANING, HYBRID = "full-text", "semantic", "hybrid"
 MODES = {TEXT: "text", MEANING: "semantic", HYBRID: "hybrid"}
+EMBEDDING = {"provider": "builtin", "model_dir": str(MODEL_DIR)}
 
 
 def troupe_by_words(folder, build, values, questions):
@@ -23,18 +24,11 @@ def troupe_by_words(folder, build, values, questions):
         return {TEXT: _ask(system.leader, TEXT, questions)}
 
 
-def embedding_of(build):
-    """The table [embedding] with the best model that a build knows. `build` is None for that of this checkout."""
-    if build is None or b"model_dir" in (build / "bin" / "trouped").read_bytes():
-        return {"provider": "builtin", "model_dir": str(MODEL_DIR)}
-    return {"provider": "builtin", "model_file": str(MODEL)}
-
-
 def troupe(folder, build, values, others, questions):
     """Asks a node with the built-in model in all modes. `others` are indexed by words only."""
     # A value that the settings exclude when it is written gets no vector later either. So `others` are written to a node that excludes them,
     # and found after a restart with other settings.
-    settings = {"embedding": embedding_of(build), "search": {"json_values": False}}
+    settings = {"embedding": EMBEDDING, "search": {"json_values": False}}
     with Troupe(folder, settings, build, size=1) as system:
         node = system.leader
         wait_embedded(node)

@@ -13,11 +13,9 @@ from typing import Any
 
 from compare_lib.systems import KeptConnection, Troupe
 from search_report.texts import WORDNET
-from support.programs import MODEL, MODEL_DIR  # type: ignore[import]
 
 from . import engines, handbook, packages, questions
 
-MODELS = {"all-MiniLM-L6-v2": {"model_dir": str(MODEL_DIR)}, "use-lite-en": {"model_file": str(MODEL)}}
 TOPICS = {"animal/": "05", "food/": "13", "body/": "08", "people/": "18"}  # WordNet's lexicographer files
 VALUES = 1500  # of each topic, and of the packages
 FLOORS = [step / 40 for step in range(8, 29)]
@@ -70,11 +68,7 @@ def tables(folder: Path) -> str:
     off_topic = [(one.ask, prefix) for one in asked for prefix in TOPICS]
     off_topic += [(text, prefix) for texts in topics.values() for text in texts[:50]
                   for prefix in (handbook.PREFIX, packages.PREFIX)]
-    out = []
-    for name, files in MODELS.items():
-        with Troupe(folder, {"embedding": {"provider": "builtin", **files}}, None, size=1) as system:
-            system.put(values.items())
-            engines.wait_embedded(system.leader)
-            table = _table(system, asked, off_topic)
-            out.append(f"{name}, {len(asked)} questions, {len(off_topic)} off topic\n{table}")
-    return "\n\n".join(out)
+    with Troupe(folder, {"embedding": engines.EMBEDDING}, None, size=1) as system:
+        system.put(values.items())
+        engines.wait_embedded(system.leader)
+        return f"{len(asked)} questions, {len(off_topic)} off topic\n{_table(system, asked, off_topic)}"

@@ -24,7 +24,7 @@ class Answers:
 
 def troupe(collection: Collection, off_topic: list[str], folder: Path, build: Path | None) -> Answers:
     """A node of its own with default settings, so that the statistics of words are those of the collection."""
-    with Troupe(folder, {"embedding": engines.embedding_of(build)}, build, size=1) as system:
+    with Troupe(folder, {"embedding": engines.EMBEDDING}, build, size=1) as system:
         system.put(collection.documents.items())
         engines.wait_embedded(system.leader)
         connection = KeptConnection(system.port)

@@ -2,7 +2,7 @@
 // COUNT OUT. TEXTS has one text per line; OUT gets the vector of the first passage of each of the first COUNT
 // texts, as float32.
 
-#include "search/model/use_model.hpp"
+#include "search/model/bert_model.hpp"
 
 #include <cstdio>
 #include <cstdlib>
@@ -14,7 +14,8 @@ int main(int count, char** arguments) {
     std::fprintf(stderr, "usage: embed_texts MODEL TEXTS COUNT OUT\n");
     return 1;
   }
-  auto model = troupe::search::use_model::make(arguments[1]);
+  const auto data = troupe::search::bert_model_data::open(arguments[1]);
+  auto model = data ? troupe::search::bert_model::make(*data) : data.error();
   if (!model) {
     std::fprintf(stderr, "embed_texts: %s\n", model.error().detail.c_str());
     return 1;

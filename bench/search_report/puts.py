@@ -3,7 +3,7 @@
 from functools import partial
 
 from support.deadline import wait_until
-from support.programs import MODEL
+from support.programs import MODEL_DIR
 
 from compare_lib import turns, wrk
 from compare_lib.systems import Troupe
@@ -13,7 +13,7 @@ from . import texts
 
 CONNECTIONS = 64
 KEYS = 20_000
-WITH_MODEL = {"embedding": {"provider": "builtin", "model_file": str(MODEL)}}
+WITH_MODEL = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
 
 
 def _rate(settings, build, options):

@@ -6,7 +6,7 @@ import argparse
 import subprocess
 
 from figures import Row
-from support.programs import MODEL, program  # type: ignore[import]
+from support.programs import MODEL_DIR, program  # type: ignore[import]
 
 from . import texts
 from .indexes import read_json
@@ -28,12 +28,12 @@ def restricted_rows(options: argparse.Namespace) -> list[Row]:
 
 def rows(options: argparse.Namespace) -> list[Row]:
     glosses, vectors = texts.write(texts.glosses(), options.folder / "glosses.txt"), options.folder / "vectors.f32"
-    subprocess.run([program("embed_texts"), MODEL, glosses, str(options.vectors), vectors], check=True)
-    found = read_json(program("vectors_bench"), "--vectors", vectors, "--dimension", 512, "--count", options.vectors)[0]
+    subprocess.run([program("embed_texts"), MODEL_DIR, glosses, str(options.vectors), vectors], check=True)
+    found = read_json(program("vectors_bench"), "--vectors", vectors, "--dimension", 384, "--count", options.vectors)[0]
     vectors.unlink()
     memory = found["bytes_per_vector"]
     return [
-        Row("bytes of a vector in the index, 512 dimensions", max(memory["built"], memory["restarted"]),
+        Row("bytes of a vector in the index, 384 dimensions", max(memory["built"], memory["restarted"]),
             "float32 and links", memory["float32"], exact=True),
         *restricted_rows(options),
     ]

@@ -52,9 +52,9 @@ def model_to_fetch(cluster: dict[str, Any]) -> str:
     embedding = cluster.get("embedding", {})
     if embedding.get("provider") != "builtin":
         return ""
-    model: str = embedding.get("model_dir", embedding.get("model_file", ""))
+    model: str = embedding.get("model_dir", "")
     # One with another name is a model of the user's own.
-    ours = model.endswith(("/all-MiniLM-L6-v2", "/use-lite-en.troupe-model"))
+    ours = model.endswith("/all-MiniLM-L6-v2")
     return model if ours and cluster.get("search", {}).get("vectors", True) else ""
 
 

@@ -53,10 +53,6 @@ http_embedder::http_embedder(http_embedder_options options)
 
 http_embedder::~http_embedder() = default;
 
-result<passage_vectors> http_embedder::embed(std::string_view text) {
-  return std::move(embed_all(std::vector{std::string{text}}, {}).texts.front());
-}
-
 search::embedded_batch http_embedder::embed_all(std::span<const std::string> texts,
                                                 const search::embed_terms& terms) {
   return embed_at_endpoint(*connection_, options_, size_, texts, terms);

@@ -68,8 +68,6 @@ public:
   ~http_embedder() override;
 
   std::uint32_t dimension() const override { return options_.dimension; }
-  /// As the value of a write.
-  result<passage_vectors> embed(std::string_view text) override;
   /// errc::io_error for a text of which a passage that is too short to be halved was refused (400, 413, 422;
   /// for a stored text also 500 or an invalid vector). errc::unavailable for all other errors.
   search::embedded_batch embed_all(std::span<const std::string> texts,

@@ -17,8 +17,9 @@ namespace troupe::search {
 namespace bert_kernels {
 namespace {
 
-// As in use_kernels.cpp, c is computed in tiles that fit into registers, while the tile's panels stay in the
-// cache. One instruction multiplies two neighbours of a row of a with those of a column of b and adds both.
+// As in float_kernels.cpp, c is computed in tiles that fit into registers, while the tile's panels stay in
+// the cache. One instruction multiplies two neighbours of a row of a with those of a column of b and adds
+// both.
 
 constexpr std::size_t pair_line = 2 * bert_lanes; ///< numbers of a panel for two of its rows
 

@@ -6,7 +6,7 @@
 // the weights is scaled to the length quantised_length and rounded. By the Cauchy-Schwarz inequality no sum
 // of their products then leaves 32 bits, whatever the model and the text.
 
-#include "search/model/use_kernels.hpp"
+#include "search/model/float_kernels.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -174,11 +174,6 @@ token_ids bert_model::tokens_of(const std::string& prefix, std::string_view pass
   return tokens;
 }
 
-result<passage_vectors> bert_model::embed(std::string_view text) {
-  const std::string one{text};
-  return std::move(embed_all({&one, 1}, {}).texts.front());
-}
-
 embedded_batch bert_model::embed_all(std::span<const std::string> texts, const embed_terms& terms) {
   const bool is_query = terms.role == text_role::query;
   const auto& prefix = is_query ? prefixes_.query : prefixes_.document;

@@ -58,8 +58,6 @@ public:
                                                   const bert_kernel& kernel = usable_bert_kernels().back());
 
   std::uint32_t dimension() const override { return data_->config.width; }
-  /// Embeds a text as a document, without a time limit. It has the other errors of embed_all().
-  result<passage_vectors> embed(std::string_view text) override;
   /// Embeds the texts as queries if `terms.role` is `query`, and otherwise as documents, each passage with
   /// the prefix of that role. Of a query only the first passage is embedded, and of a document the first
   /// limits::passages_max; passages without tokens are then dropped. Each text has a result of its own:

@@ -1,7 +1,5 @@
 #include "search/model/bert_network.hpp"
 
-#include "search/model/model_file.hpp"
-
 #include <algorithm>
 #include <array>
 #include <cmath>

@@ -32,8 +32,8 @@ struct embed_terms {
 };
 
 struct embedded_batch {
-  /// For each text, with the errors of embedder::embed. errc::io_error of a stored text means that it was
-  /// tried alone, and that the model took another text right afterwards.
+  /// For each text, with the errors of embedder::embed_all. errc::io_error of a stored text means that it
+  /// was tried alone, and that the model took another text right afterwards.
   std::vector<result<passage_vectors>> texts;
   std::string outage;              ///< why the model takes no text at present; empty: it does
   std::int64_t retry_after_ms = 0; ///< how long the provider has asked to be left alone
@@ -55,11 +55,14 @@ public:
   virtual ~embedder() = default;
 
   virtual std::uint32_t dimension() const = 0;
-  /// Splits long texts into passages. errc::invalid_argument: there is nothing to embed, and the text counts
-  /// as "skipped"; errc::unavailable: try again later; errc::io_error: this text cannot be embedded.
-  virtual result<passage_vectors> embed(std::string_view text) = 0;
-  /// By default one text after the other.
-  virtual embedded_batch embed_all(std::span<const std::string> texts, const embed_terms& terms);
+  /// Splits long texts into passages. A text may fail with errc::invalid_argument: there is nothing to embed,
+  /// and it counts as "skipped"; errc::unavailable: try again later; errc::io_error: it cannot be embedded.
+  virtual embedded_batch embed_all(std::span<const std::string> texts, const embed_terms& terms) = 0;
+  /// Embeds one text as the value of a write, without a time limit.
+  result<passage_vectors> embed(std::string_view text) {
+    const std::string one{text};
+    return std::move(embed_all({&one, 1}, {}).texts.front());
+  }
   /// In how many pieces of its vocabulary the model reads a text; 0: not known. A mistyped word has more than
   /// the correct one.
   virtual std::size_t pieces(std::string_view /*text*/) { return 0; }

@@ -31,10 +31,14 @@ TEST(embed_worker, answers_each_text_in_its_place) {
   EXPECT_EQ(a[4].result, attempt_result::embedded);
 }
 
-TEST(embed_worker, a_model_that_fails_for_every_text_has_an_outage) {
+TEST(embed_worker, the_outage_of_a_model_is_passed_on) {
   struct broken_model : fake_model {
     using fake_model::fake_model;
-    result<passage_vectors> embed(std::string_view) override { return error{errc::io_error, "not finite"}; }
+    search::embedded_batch embed_all(std::span<const std::string> texts,
+                                     const search::embed_terms&) override {
+      const error why{errc::unavailable, "the model embeds no text: not finite"};
+      return {std::vector<result<passage_vectors>>(texts.size(), why), why.detail};
+    }
   };
   stage s;
   probe caller{s};

@@ -116,9 +116,10 @@ TEST_F(embedder_test, a_text_is_embedded_once_although_its_vector_has_to_wait) {
   constexpr int values = 300; // Their vectors do not fit into one proposal.
   struct counting_model : fake_model {
     explicit counting_model(int& count) : fake_model(4'096), texts(count) {}
-    result<passage_vectors> embed(std::string_view text) override {
-      texts += text == "paid";
-      return fake_model::embed(text);
+    search::embedded_batch embed_all(std::span<const std::string> asked,
+                                     const search::embed_terms& terms) override {
+      texts += static_cast<int>(std::ranges::count(asked, "paid"));
+      return fake_model::embed_all(asked, terms);
     }
     int& texts;
   };

@@ -23,8 +23,23 @@ public:
 
   std::uint32_t dimension() const override { return dimension_; }
 
+  search::embedded_batch embed_all(std::span<const std::string> texts,
+                                   const search::embed_terms& terms) override {
+    search::embedded_batch out;
+    for (const auto& text : texts)
+      out.texts.push_back(terms.time_left_ms() > 0 ? vectors_of(text)
+                                                   : error{errc::unavailable, "the time for it was over"});
+    return out;
+  }
+
+  /// "recieve" is mistyped, and "dies" a rare word.
+  std::size_t pieces(std::string_view text) override {
+    return text == "recieve" ? 3 : text == "dies" ? 2 : 1;
+  }
+
+private:
   /// "impossible" fails, "away" is unavailable, and white space has nothing to embed.
-  result<passage_vectors> embed(std::string_view text) override {
+  result<passage_vectors> vectors_of(std::string_view text) const {
     if (text.find("impossible") != text.npos) return error{errc::io_error, "cannot be embedded"};
     if (text.find("away") != text.npos) return error{errc::unavailable, "nobody answers"};
     std::vector<float> v(dimension_, 0.0f);
@@ -50,12 +65,6 @@ public:
     return passage_vectors{{{0, static_cast<std::uint32_t>(text.size())}}, std::move(v)};
   }
 
-  /// "recieve" is mistyped, and "dies" a rare word.
-  std::size_t pieces(std::string_view text) override {
-    return text == "recieve" ? 3 : text == "dies" ? 2 : 1;
-  }
-
-private:
   std::uint32_t dimension_;
 };
 

@@ -10,7 +10,7 @@ import pytest
 from support.cli import peers
 from support.cluster import Cluster
 from support.deadline import wait_until
-from support.programs import CHECKOUT, MODEL, MODEL_DIR, program
+from support.programs import CHECKOUT, MODEL_DIR, program
 
 # These run until they are interrupted, or need other machines, an archive, an empty cluster or a drawn id.
 ONLY_PARSED = re.compile(r"troupe (watch|lease keep-alive|transfer|member (add|replace|promote|remove)|token revoke|"
@@ -80,7 +80,7 @@ def test_every_command_has_an_example_of_itself():
 
 
 def test_the_examples_run_against_a_node(shell, tmp_path):
-    settings = {"embedding": {"provider": "builtin", "model_file": str(MODEL)},
+    settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)},
                 "backup": {"target": str(tmp_path / "archive")}}
     with Cluster(tmp_path / "cluster", size=1, settings=settings) as cluster:
         (node,) = cluster.start().nodes

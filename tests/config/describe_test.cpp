@@ -73,7 +73,7 @@ TEST(describe, what_it_prints_of_search_can_be_read_back) {
       "= false\nk1 = 0.001\n",
       "[embedding]\nprovider = \"none\"\n",
       "[embedding]\nprovider = \"none\"\nreplace = true\n",
-      "[embedding]\nprovider = \"builtin\"\nmodel_file = \"m.troupe-model\"\n",
+      "[embedding]\nprovider = \"builtin\"\n",
       "[embedding]\nprovider = \"builtin\"\nmodel_dir = \"e5\"\ndocument_prefix = \"passage: \"\n",
       "[embedding]\nprovider = \"client\"\nname = \"m@1\"\ndimension = 384\nmetric = \"l2\"\n",
       "[embedding]\nprovider = \"http\"\nname = \"m\"\ndimension = 4096\nurl = "
@@ -98,7 +98,7 @@ TEST(describe, prints_every_number_once) {
   };
   const auto http = with("\"http\"\nurl = \"http://h/v1/embeddings\"\nname = \"m\"\ndimension = "
                          "3\n[storage]\nvalues = \"disk\"");
-  const auto builtin = with("\"builtin\"\nmodel_file = \"model\"");
+  const auto builtin = with("\"builtin\"");
   for (const auto& row : scalar_settings()) {
     const auto& text = row.key == "threads" ? builtin : http;
     const auto begin = text.find("\n[" + std::string(row.section) + "]\n");

@@ -56,7 +56,6 @@ TEST(named_models, mistakes_name_their_table_and_line) {
       {x + "provider = 'client'", "4: embedding.models.x.provider: a named model needs provider"},
       {x + "provider = 'http'", "4: embedding.models.x.provider: \"http\" needs name"},
       {x + builtin + "name = 'm'", "5: embedding.models.x.name: belongs to provider = \"http\","},
-      {x + builtin + "query_prefix = 'q'", "5: embedding.models.x.query_prefix: needs model_dir"},
       {x + builtin + "threads = 257", "5: embedding.models.x.threads: 257 is out of range"},
       {x + builtin + "thread = 1", "5: embedding.models.x.thread: there is no such key; did you mean"},
       {x + builtin + "models.y = {}", "5: embedding.models.x.models: does not belong here"},

@@ -40,10 +40,9 @@ TEST(search_settings, a_cluster_without_a_model_is_the_default) {
 }
 
 TEST(search_settings, each_provider_has_its_keys) {
-  const auto builtin = of("[embedding]\nprovider = \"builtin\"\nmodel_file = \"m\"\n").embedding;
+  const auto builtin = of("[embedding]\nprovider = \"builtin\"\n").embedding;
   EXPECT_EQ(builtin.provider, embedding_provider::builtin);
-  EXPECT_EQ(builtin.model_file, "m");
-  EXPECT_EQ(of("[embedding]\nprovider = \"builtin\"\n").embedding.model_file, "") << "the installed one";
+  EXPECT_EQ(builtin.model_dir, "") << "the installed one";
   const auto bert =
       of("[embedding]\nprovider = \"builtin\"\nmodel_dir = \"e5\"\nquery_prefix = \"query: \"\n").embedding;
   EXPECT_EQ(bert.model_dir, "e5");
@@ -135,7 +134,7 @@ TEST(search_settings, mistakes_are_named) {
       {"[embedding]\nprovider = \"built-in\"\n",
        "c.toml:2: embedding.provider: \"built-in\" is not a provider of vectors; "
        "use none, builtin, client or http (did you mean \"builtin\"?)"},
-      {"[embedding]\nprovider = \"builtin\"\nmodel_file = \"m\"\nurl = \"http://h\"\n",
+      {"[embedding]\nprovider = \"builtin\"\nmodel_dir = \"m\"\nurl = \"http://h\"\n",
        "c.toml:4: embedding.url: belongs to provider = \"http\", and provider is \"builtin\""},
       {"[embedding]\ndimension = 3\n", "c.toml:2: embedding.dimension: belongs to provider = \"client\" or "
                                        "\"http\", and provider is \"none\""},
@@ -170,10 +169,8 @@ TEST(search_settings, mistakes_are_named) {
       {"[embedding]\nquery_members.input = 1\n", "may not have model, input"},
       {"[embedding]\nquery_members.a = [nan]\n", "inf or nan"},
       {"[embedding]\ndocument_members.a = [[[[[[[[1]]]]]]]]\n", "more than 8 levels"},
-      {"[embedding]\nprovider = \"builtin\"\nquery_prefix = \"q\"\n",
-       "needs model_dir, or provider = \"http\""},
-      {"[embedding]\nprovider = \"builtin\"\nmodel_file = \"m\"\nmodel_dir = \"d\"\n",
-       "c.toml:4: embedding.model_dir: and model_file both name a model"},
+      {"[embedding]\nprovider = \"builtin\"\nmodel_file = \"m\"\n",
+       "c.toml:3: embedding.model_file: its model, use-lite-en, has been removed; install"},
       {"[embedding]\nmodel_dir = \"d\"\n", "embedding.model_dir: belongs to provider = \"builtin\""},
   };
   for (const auto& [text, problem] : cases)

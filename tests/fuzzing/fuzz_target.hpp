@@ -42,7 +42,6 @@ extern const target import_workbook;
 extern const target log_files;
 extern const target mcp_request;
 extern const target model_dir;
-extern const target model_file;
 extern const target node_file;
 extern const target peer_messages;
 extern const target raft_core;

@@ -1,4 +1,3 @@
-#include "base/checksum.hpp"
 #include "search/engine/engine.hpp"
 #include "search/vectors/vector_index.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
@@ -7,48 +6,11 @@
 #include "tests/search/bert_samples.hpp"
 #include "tests/support/fault_file.hpp"
 
-#include <cstring>
-
 namespace troupe::fuzzing {
 
 namespace {
 
 using namespace search;
-
-template <class T>
-void put(std::string& bytes, std::size_t offset, T value) {
-  std::memcpy(bytes.data() + offset, &value, sizeof value);
-}
-
-/// A model file with two tensors, one in each layout, and three vocabulary pieces.
-std::string small_model() {
-  constexpr std::size_t pieces_at = 64 + 2 * 64;
-  constexpr std::size_t text_at = pieces_at + 3 * 16;
-  std::string bytes(512, '\0');
-  bytes.replace(0, 8, "TRPMODEL");
-  put<std::uint32_t>(bytes, 8, 1);
-  put<std::uint32_t>(bytes, 24, 3);
-  put<std::uint32_t>(bytes, 28, 1);
-  put<std::uint32_t>(bytes, 32, 2);
-  for (std::uint32_t i = 0; i < 2; ++i) {
-    const auto at = 64 + std::size_t{64} * i;
-    bytes.replace(at, 5, i == 0 ? "plain" : "panel");
-    put(bytes, at + 32, i);
-    put<std::uint32_t>(bytes, at + 36, 2);
-    put<std::uint32_t>(bytes, at + 40, 8 + 8 * i);
-    put<std::uint64_t>(bytes, at + 48, i == 0 ? 256 : 320);
-    put<std::uint64_t>(bytes, at + 56, 64 + 64 * i);
-  }
-  bytes.replace(text_at, 4, "?abc");
-  for (std::uint32_t i = 0; i < 3; ++i) {
-    put<double>(bytes, pieces_at + 16 * i, -0.5 * i);
-    put<std::uint32_t>(bytes, pieces_at + 16 * i + 8, static_cast<std::uint32_t>(text_at) + i);
-    put<std::uint32_t>(bytes, pieces_at + 16 * i + 12, i == 1 ? 2 : 1);
-  }
-  put<std::uint64_t>(bytes, 16, bytes.size());
-  put<std::uint32_t>(bytes, 12, crc32c(std::string_view{bytes}.substr(16)));
-  return bytes;
-}
 
 vector_settings small_settings() {
   vector_settings s;
@@ -102,7 +64,6 @@ void make_search_seeds(const seed_sink& keep) {
     keep("model_dir", type,
          test::packed(
              test::tiny_bert{.width = 2, .heads = 2, .intermediate = 3, .layers = 1, .type = type}.files()));
-  keep("model_file", "small", small_model());
   keep("saved_text", "records", saved_text_seed());
   keep("vector_files", "index", saved_index());
   keep("vector_files", "engine", saved_engine());

@@ -10,7 +10,7 @@ import pytest
 from support.access import ask, manage, new_user, start_with_access_control
 from support.cluster import Cluster, http_connection
 from support.deadline import wait_until
-from support.programs import CHECKOUT, MODEL
+from support.programs import CHECKOUT, MODEL_DIR
 from test_members import growing, is_known_to_wait
 from test_recover import recover
 
@@ -106,7 +106,7 @@ def test_a_route_with_none_too_little_and_enough(cluster, route):
 
 def test_two_clusters_that_differ_in_their_secrets_answer_alike(make_cluster):
     def answers(secret):
-        made = start_with_access_control(make_cluster(size=1, settings={"embedding": {"provider": "builtin", "model_file": str(MODEL)}}))
+        made = start_with_access_control(make_cluster(size=1, settings={"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}))
         texts = {"open/1": "the market opens", "open/2": "a walk to the market", "open/3": "merged files", "open/4": "blue sky", "open/5": "rain"}
         texts |= {f"secret/{number}": secret for number in range(9)}
         wait_until(lambda node=made.nodes[0]: node.status()["search"]["model"], 30, "the model is the cluster's")

@@ -66,7 +66,7 @@ def test_a_node_without_a_model_prints_the_settings_that_enable_the_fetched_one(
     cli.ok("put", "helmet", "Protects your head when you fall off a bicycle")
     search = ("search", "--mode", "semantic", "--wait-vectors", "cycling safety")
     lines = cli.refused(*search, code=INVALID).partition(":\n")[2]
-    assert "model_dir" in lines and lines in cli.refused("put", "k", "v", "--embed", code=INVALID)
+    assert "builtin" in lines and lines in cli.refused("put", "k", "v", "--embed", code=INVALID)
     node.terminate()
     cluster.config_path.write_text(cluster.config_path.read_text() + lines)
     node.start().wait_ready()

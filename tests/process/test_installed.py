@@ -1,6 +1,7 @@
 """What `cmake --install` installs: programs that work in any folder, manual pages, and completion that knows every command."""
 
 import gzip
+import json
 import os
 import re
 import subprocess
@@ -10,8 +11,6 @@ from support.cluster import CHECKOUT, Cluster, http_request, program
 from support.deadline import wait_until
 from support.launcher import Process
 from support.ports import free_port
-
-MODEL = CHECKOUT / "build" / "model" / "use-lite-en.troupe-model"
 
 
 def run(*command, **options):
@@ -25,48 +24,35 @@ def installed(tmp_path_factory):
     """The folder into which everything was installed, after it was moved."""
     staged = tmp_path_factory.mktemp("staged")
     build = os.path.dirname(os.path.dirname(program("trouped")))
-    for component in ("server", "model-en", "model-minilm"):
+    for component in ("server", "model-minilm"):
         run("cmake", "--install", build, "--prefix", "/opt/troupe", "--component", component, env={**os.environ, "DESTDIR": str(staged)})
     return (staged / "opt" / "troupe").rename(tmp_path_factory.mktemp("moved") / "troupe")
 
 
 def test_the_programs_find_their_files_where_they_were_moved(installed, tmp_path):
-    assert MODEL.exists(), f"{MODEL} is missing: deploy/fetch-model makes it"
     with Cluster(tmp_path / "cluster", size=1, build=installed, settings={"embedding": {"provider": "builtin"}}) as cluster:
         (node,) = cluster.start().nodes
         troupe = [installed / "bin" / "troupe", "--endpoints", f"127.0.0.1:{node.peer_port}"]
         run(*troupe, "put", "--embed", "help", "How do I reset my password?")
         assert "help" in run(*troupe, "search", "--mode", "semantic", "I forgot my login credentials")
-        wait_until(lambda: "use-lite-en@" in run(*troupe, "status"), 30, "a configuration that names no model keeps the earlier one")
+        wait_until(lambda: "all-MiniLM-L6-v2" in run(*troupe, "status"), 30, "a configuration that names no model gets the installed one")
     assert "--new-dir" in run(installed / "bin" / "troupe", "recover", "--help"), "troupe-recover is found"
 
 
-def model_without_a_cluster_file(installed, data, ports):
-    """Runs a node that finds a value by its meaning, and returns the name of its model."""
-    port, peer_port = ports
-    node = Process([installed / "bin" / "trouped", "--port", str(port), "--peer-port", str(peer_port), "--data-dir", data], data.with_suffix(".log"))
+def test_a_node_that_is_started_as_the_image_starts_it_finds_by_meaning_with_minilm(installed, tmp_path):
+    (command,) = re.findall(r"(?m)^CMD (.*)", (CHECKOUT / "deploy/Dockerfile").read_text())
+    arguments = json.loads(command.replace("0.0.0.0", "127.0.0.1").replace("/var/lib/troupe", str(tmp_path)))
+    port = free_port()
+    node = Process([installed / "bin" / "trouped", *arguments, f"--port={port}", f"--peer-port={free_port()}"], tmp_path / "node.log")
     try:
         wait_until(lambda: ready(port), 30, lambda: f"the node is ready:\n{node.log()}")
-        own = re.findall(r"this node's model is ([^,]+)", node.log(100_000))[-1]
-        wait_until(lambda: http_request(port, "GET", "/v1/cluster").json()["search"]["model"] == own, 30, "the model is the cluster's")
+        assert http_request(port, "GET", "/v1/cluster").json()["search"]["model"].startswith("all-MiniLM-L6-v2")
         put = http_request(port, "PUT", "/v1/kv/help?embed=sync", "How do I reset my password?", {"Content-Type": "text/plain"})
         assert put.status == 201, put
         found = http_request(port, "GET", "/v1/search?mode=semantic&q=I+forgot+my+login+credentials").json()
         assert [hit["key"] for hit in found["hits"]] == ["help"]
-        return own
     finally:
         node.terminate()
-
-
-def test_a_node_without_a_cluster_file_finds_by_meaning_and_keeps_its_model(installed, tmp_path):
-    ports = free_port(), free_port()
-    assert model_without_a_cluster_file(installed, tmp_path / "both", ports).startswith("use-lite-en@")
-    earlier = installed / "share/troupe/use-lite-en.troupe-model"
-    aside = earlier.rename(earlier.with_name("aside"))
-    try:
-        assert model_without_a_cluster_file(installed, tmp_path / "one", ports).startswith("all-MiniLM-L6-v2")
-    finally:
-        aside.rename(earlier)
 
 
 def ready(port):

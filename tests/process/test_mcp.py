@@ -11,9 +11,9 @@ from support.cli import INVALID, Cli, peers
 from support.cluster import Cluster
 from support.deadline import wait_until
 from support.ports import free_port
-from support.programs import CHECKOUT, MODEL, program
+from support.programs import CHECKOUT, MODEL_DIR, program
 
-SETTINGS = {"mcp": {"allow_writes": True}, "embedding": {"provider": "builtin", "model_file": str(MODEL)}}
+SETTINGS = {"mcp": {"allow_writes": True}, "embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
 LIST = {"jsonrpc": "2.0", "id": 1, "method": "tools/list"}
 transports = pytest.mark.parametrize("stdio", [False, True], ids=["http", "stdio"])
 

@@ -10,6 +10,7 @@ import tarfile
 
 import pytest
 from support.cli import Cli, peers
+from support.deadline import wait_until
 from support.other_commit import releases
 from support.programs import CHECKOUT
 
@@ -53,6 +54,17 @@ def assert_same_answers(release, opening, ask):
 def test_the_answers_are_those_of_the_release(release, opening, tmp_path):
     with opened(release, opening, tmp_path) as ask:
         assert_same_answers(release, opening, ask)
+
+
+@pytest.mark.parametrize("opening", ["data-directory", "backup-as-new-cluster"])
+def test_values_with_vectors_of_the_earlier_model_are_embedded_again_and_found_by_meaning(opening, tmp_path):
+    with opened(EARLIER_MODEL, opening, tmp_path) as ask:
+        def differences_left():
+            return replay(exchanges(EARLIER_MODEL, opening), ask)
+
+        # Searches by meaning get 503 until the node has replaced both models of the recording.
+        wait_until(lambda: not differences_left(), 30, differences_left)
+        assert ask({"line": "GET /v1/cluster"})["body"]["search"]["model"].startswith("all-MiniLM-L6-v2")
 
 
 def start_and_compare(release, nodes, tokens):

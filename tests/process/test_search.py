@@ -9,9 +9,9 @@ from urllib.parse import quote, urlencode
 import pytest
 
 from support.deadline import wait_until
-from support.programs import MODEL
+from support.programs import MODEL_DIR
 
-BUILTIN = {"embedding": {"provider": "builtin", "model_file": str(MODEL)}}
+BUILTIN = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
 
 HELP = {
     "help/password": "How do I reset my password?",
@@ -25,7 +25,7 @@ HELP = {
 
 @pytest.fixture(scope="module", autouse=True)
 def model():
-    assert MODEL.exists(), f"{MODEL} is missing: deploy/fetch-model makes it"
+    assert MODEL_DIR.exists(), f"{MODEL_DIR} is missing: deploy/fetch-model makes it"
 
 
 def put(node, key, value, media_type="text/plain", query=""):
@@ -61,7 +61,7 @@ def test_words_and_meaning_on_any_node(make_cluster):
 
     def shown():  # the status of a node is up to a second old
         status = cluster.nodes[0].status()["search"]
-        return status["ready"] and (status["model"] or "").startswith("use-lite-en@") and status["pending"] == 0 and status["vectors"] == 6
+        return status["ready"] and (status["model"] or "").startswith("all-MiniLM-L6-v2") and status["pending"] == 0 and status["vectors"] == 6
 
     wait_until(shown, 20, "the status shows the model and the vectors")
 
@@ -235,10 +235,10 @@ def test_indexes_come_back_after_a_restart_and_after_a_snapshot(make_cluster):
 
 
 def test_a_missing_model_is_said_at_the_start(make_cluster):
-    cluster = make_cluster(size=1, settings={"embedding": {"provider": "builtin", "model_file": "/nowhere/model"}})
+    cluster = make_cluster(size=1, settings={"embedding": {"provider": "builtin", "model_dir": "/nowhere/all-MiniLM-L6-v2"}})
     node = cluster.nodes[0].start()
     assert node.process.wait(10) == 2
-    assert "model_file" in node.process.log() and "fetch-model" in node.process.log()
+    assert "model_dir" in node.process.log() and "fetch-model" in node.process.log()
 
 
 def test_metrics_show_the_indexes(make_cluster):

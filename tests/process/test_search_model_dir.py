@@ -1,11 +1,11 @@
-"""[embedding] model_dir with real nodes: a switch from the earlier model, nodes with different files, and refusals."""
+"""[embedding] model_dir with real nodes: a switch to another model, nodes with different files, and refusals."""
 
 import json
 import subprocess
 from urllib.parse import urlencode
 
 from support.deadline import wait_until
-from support.programs import MODEL, MODEL_DIR, program
+from support.programs import MODEL_DIR, program
 
 QUESTION = "/v1/search?" + urlencode(
     {"q": "I forgot my login credentials", "mode": "semantic", "vectors": "wait", "timeout": "60s"}
@@ -52,10 +52,11 @@ def restart_with(node, old, new):
     node.start().wait_ready()
 
 
-def test_a_change_of_model_embeds_the_values_again_and_the_status_shows_the_progress(make_cluster):
-    (node,) = make_cluster(size=1, settings=settings(model_file=MODEL)).start().nodes
+def test_a_change_of_model_embeds_the_values_again_and_the_status_shows_the_progress(make_cluster, tmp_path):
+    other = copy_of_minilm(tmp_path / "other", sentence_bert_config='{"max_seq_length": 128}')
+    (node,) = make_cluster(size=1, settings=settings(model_dir=other)).start().nodes
     node.cluster.write("help", "How do I reset my password?")
-    wait_for_model(node, "use-lite-en@")
+    wait_for_model(node, "bert")
     assert best(node)["key"] == "help"
     # Minutes of work for either model, so that the switch is seen under way.
     items = [{"key": f"long/{number}", "value": "The parcel is late. " * 2000} for number in range(100)]
@@ -63,7 +64,7 @@ def test_a_change_of_model_embeds_the_values_again_and_the_status_shows_the_prog
         node.request("POST", "/v1/bulk", json.dumps({"items": items}), {"Content-Type": "application/json"}).status
         == 200
     )
-    restart_with(node, f'model_file = "{MODEL}"', f'model_dir = "{MODEL_DIR}"')
+    restart_with(node, str(other), str(MODEL_DIR))
     wait_for_model(node, "all-MiniLM-L6-v2")
     wait_until(lambda: " of 101 values done (" in status_text(node), 30, lambda: f"progress in:\n{status_text(node)}")
     assert node.request("GET", "/v1/search?q=password").json()["total"] == 1, "words are found meanwhile"

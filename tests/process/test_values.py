@@ -8,7 +8,7 @@ import subprocess
 import pytest
 from support.cluster import Cluster
 from support.deadline import wait_until
-from support.programs import MODEL, program
+from support.programs import MODEL_DIR, program
 
 import troupe
 
@@ -143,7 +143,7 @@ def test_the_command_line_warns_of_a_value_above_the_search_limit_of_the_node(no
 
 
 def test_a_write_and_an_import_warn_of_a_page_that_is_embedded_in_part(make_cluster, tmp_path):
-    settings = {"embedding": {"provider": "builtin", "model_file": str(MODEL)}}
+    settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
     node = make_cluster(size=1, settings=settings).start().nodes[0]
     wait_until(lambda: node.status()["search"]["model"], 30, "the model is the cluster's")
     page, advice = "The quick brown fox jumps over the lazy dog. " * 2000, "split it into several values"

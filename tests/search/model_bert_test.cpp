@@ -2,8 +2,12 @@
 // results of an independent one.
 
 #include "tests/search/bert_samples.hpp"
-#include "tests/search/model_support.hpp"
 
+#include <boost/json.hpp>
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <fstream>
 #include <numeric>
 
 namespace troupe::search::model_bert_tests {
@@ -182,11 +186,24 @@ TEST(bert_model_test, stops_within_a_long_text_when_the_time_is_over) {
   EXPECT_EQ(made[2].error().code, errc::unavailable);
 }
 
+std::string source_path(const std::string& path) {
+  const char* source = std::getenv("TROUPE_SOURCE_DIR");
+  return std::string{source ? source : "."} + "/" + path;
+}
+
+#ifdef TROUPE_SANITIZED
+/// Only every fifth text is embedded, because the network is slow under sanitizers.
+constexpr std::size_t network_step = 5;
+#else
+constexpr std::size_t network_step = 1;
+#endif
+
 TEST(bert_model_test, minilm_gives_the_tokens_and_vectors_of_the_reference) {
   const auto data = bert_model_data::open(source_path("build/model/all-MiniLM-L6-v2"));
   ASSERT_TRUE(data) << data.error().detail << "; run deploy/fetch-model once";
   EXPECT_EQ((*data)->name, "all-MiniLM-L6-v2-13ba55c395cc1b26@1") << "another name embeds all values again";
-  const auto reference = boost::json::parse(file_content(source_path("tests/data/minilm_reference.json")));
+  std::ifstream file{source_path("tests/data/minilm_reference.json")};
+  const auto reference = boost::json::parse(file);
   const auto& texts = reference.at("texts").as_array();
   ASSERT_EQ(texts.size(), 10U);
   for (std::size_t i = 0; i < texts.size(); ++i) {

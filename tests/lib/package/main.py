@@ -102,17 +102,13 @@ class OnMachine:
         assert said.strip() == "", said
 
     def clients_and_model(self):
-        self.machine.install(*(self.packages[name] for name in ("troupe-model-en", "troupe-model-minilm", "python3-troupe")))
+        self.machine.install(*(self.packages[name] for name in ("troupe-model-minilm", "python3-troupe")))
         self.configure("s/^# (\\[embedding\\]|provider = )/\\1/")
         self.machine.output("systemctl restart troupe")
         program = "from troupe import DatabaseClient; db = DatabaseClient(nodes=['localhost:8000']); db.set('help', 'How do I reset my password?'); print(db.get('greeting'))"
         assert self.machine.output(f'python3 -c "{program}"') == "hello\n"
         assert "help" in self.machine.output("troupe search --mode semantic --wait-vectors --limit 1 'I forgot my login credentials'")
-        assert "use-lite-en@" in self.machine.output("troupe status"), "a configuration without model_dir keeps its model"
-        self.configure('s|^provider = .*|&\\nmodel_dir = "/usr/share/troupe/all-MiniLM-L6-v2"|')
-        self.machine.output("systemctl restart troupe")
-        wait_until(lambda: "all-MiniLM-L6-v2" in self.machine.output("troupe status || true"), 30, "the model is switched")
-        assert "help" in self.machine.output("troupe search --mode semantic --wait-vectors --limit 1 'I forgot my login credentials'")
+        assert "all-MiniLM-L6-v2" in self.machine.output("troupe status")
 
     def failures(self):
         """The service is started again after it was killed, and not after it has refused its configuration."""

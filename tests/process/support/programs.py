@@ -6,8 +6,7 @@ import subprocess
 
 CHECKOUT = pathlib.Path(__file__).resolve().parents[3]
 
-# The built-in model: TROUPE_MODEL, or else the file that deploy/fetch-model makes.
-MODEL = pathlib.Path(os.environ.get("TROUPE_MODEL", CHECKOUT / "build" / "model" / "use-lite-en.troupe-model"))
+# The built-in model, which deploy/fetch-model puts there.
 MODEL_DIR = CHECKOUT / "build" / "model" / "all-MiniLM-L6-v2"
 
 

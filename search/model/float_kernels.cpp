@@ -1,6 +1,4 @@
-#include "search/model/use_kernels.hpp"
-
-#include "search/model/model_file.hpp"
+#include "search/model/float_kernels.hpp"
 
 #include <array>
 #include <cstring>
@@ -40,13 +38,11 @@ void for_row_tiles(std::size_t rows, std::size_t tile_rows, const Tile& tile) {
 struct tile_place {
   const float* a;
   const float* panels;
-  const float* bias;
   float* c;
 };
 
 tile_place place_of(const product& p, std::size_t row, std::size_t column) {
-  return {p.a + row * p.a_stride, p.panels + column * p.depth, p.bias == nullptr ? nullptr : p.bias + column,
-          p.c + row * p.c_stride + column};
+  return {p.a + row * p.a_stride, p.panels + column * p.depth, p.c + row * p.c_stride + column};
 }
 
 // Portable: the compiler's vectors of four floats, which map to SIMD registers on every 64-bit processor.
@@ -75,13 +71,7 @@ void tile_portable(const product& p, const tile_place& at) {
     }
   }
   for (std::size_t r = 0; r < Rows; ++r)
-    for (std::size_t i = 0; i < 4; ++i) {
-      auto* c = at.c + r * p.c_stride + 4 * i;
-      float4 total = sum[r][i];
-      if (at.bias != nullptr) total += four_at(at.bias + 4 * i);
-      if (p.add) total += four_at(c);
-      std::memcpy(c, &total, sizeof total);
-    }
+    std::memcpy(at.c + r * p.c_stride, sum[r], sizeof sum[r]);
 }
 
 void multiply_portable(const product& p) {
@@ -120,13 +110,8 @@ __attribute__((target("avx2,fma"))) void tile_avx2(const product& p, const tile_
 #pragma GCC unroll 6
   for (std::size_t r = 0; r < Rows; ++r)
 #pragma GCC unroll 2
-    for (std::size_t i = 0; i < 2; ++i) {
-      float* c = at.c + r * p.c_stride + 8 * i;
-      __m256 total = sum[r][i];
-      if (at.bias != nullptr) total = _mm256_add_ps(total, _mm256_loadu_ps(at.bias + 8 * i));
-      if (p.add) total = _mm256_add_ps(_mm256_loadu_ps(c), total);
-      _mm256_storeu_ps(c, total);
-    }
+    for (std::size_t i = 0; i < 2; ++i)
+      _mm256_storeu_ps(at.c + r * p.c_stride + 8 * i, sum[r][i]);
 }
 
 void multiply_avx2(const product& p) {
@@ -167,13 +152,8 @@ __attribute__((target("avx512f"))) void tile_avx512(const product& p, const tile
 #pragma GCC unroll 12
   for (std::size_t r = 0; r < Rows; ++r)
 #pragma GCC unroll 2
-    for (std::size_t i = 0; i < Panels; ++i) {
-      float* c = at.c + r * p.c_stride + panel * i;
-      __m512 total = sum[r][i];
-      if (at.bias != nullptr) total = _mm512_add_ps(total, _mm512_loadu_ps(at.bias + panel * i));
-      if (p.add) total = _mm512_add_ps(_mm512_loadu_ps(c), total);
-      _mm512_storeu_ps(c, total);
-    }
+    for (std::size_t i = 0; i < Panels; ++i)
+      _mm512_storeu_ps(at.c + r * p.c_stride + panel * i, sum[r][i]);
 }
 
 template <std::size_t Panels>
@@ -212,12 +192,8 @@ void tile_neon(const product& p, const tile_place& at) {
 #pragma GCC unroll 5
   for (std::size_t r = 0; r < Rows; ++r)
 #pragma GCC unroll 4
-    for (std::size_t i = 0; i < 4; ++i) {
-      float* c = at.c + r * p.c_stride + 4 * i;
-      float32x4_t total = sum[r][i];
-      if (at.bias != nullptr) total += vld1q_f32(at.bias + 4 * i);
-      vst1q_f32(c, p.add ? vld1q_f32(c) + total : total);
-    }
+    for (std::size_t i = 0; i < 4; ++i)
+      vst1q_f32(at.c + r * p.c_stride + 4 * i, sum[r][i]);
 }
 
 void multiply_neon(const product& p) {

@@ -1,7 +1,6 @@
 #include "actors/client_endpoint_actor.hpp"
 
 #include "actors/answer_collector.hpp"
-#include "actors/client_endpoint_outdated.hpp"
 #include "command/answer_size.hpp"
 #include "command/check_vectors.hpp"
 #include "command/describe_command.hpp"
@@ -21,6 +20,13 @@ namespace {
 
 std::optional<refusal> invalid(const error& why) {
   return refusal{refusal_kind::invalid, 0, why.detail};
+}
+
+/// A client gives up at once if it is forbidden to open a session. One without access control cannot read
+/// that kind of refusal.
+refusal too_old(feature_level of_client) {
+  return {of_client >= levels::access_control ? refusal_kind::forbidden : refusal_kind::invalid, 0,
+          "this client is too old: the node serves clients of troupe 0.6.0 and later; upgrade the client"};
 }
 
 /// Refuses node ids and addresses that no node can have.
@@ -70,7 +76,7 @@ void hold(client& c, answer a, bool open) {
 std::string payload_of(const client_endpoint_options& o, const std::vector<answer>& answers,
                        feature_level level) {
   auto payload = encode_answers(answers, level);
-  const auto cluster = o.cluster && level >= levels::cluster_id_in_answers ? o.cluster->get() : cluster_id{};
+  const auto cluster = o.cluster && level >= client_level_oldest ? o.cluster->get() : cluster_id{};
   if (!cluster) return payload;
   return with_cluster(cluster, payload);
 }
@@ -143,14 +149,6 @@ client* find_or_admit(client_endpoint_pointer self, const caf::strong_actor_ptr&
   admitted.handle = caf::actor_cast<client_actor>(sender);
   admitted.unproven = ++s.arrivals;
   return &admitted;
-}
-
-void refuse_as_outdated(client_endpoint_pointer self, client& c, const std::string& payload) {
-  auto answers = refuse_outdated_client(payload);
-  if (!answers) return spdlog::warn("client: dropped a batch: {}", answers.error().detail);
-  for (auto& a : *answers)
-    hold(c, std::move(a), false);
-  send_held(self, c);
 }
 
 void pass_answers(client_endpoint_pointer self, answer_batch& batch) {
@@ -231,7 +229,6 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   if (std::exchange(client->dropping, stuck) != stuck && stuck)
     spdlog::warn("client: it is not reading its responses, dropping its requests");
   if (stuck) return;
-  if (client->level == outdated_client_level) return refuse_as_outdated(self, *client, batch.payload);
   std::string_view payload = batch.payload;
   const auto from = sender_of(s.options, take_token(payload));
   auto requests = decode_requests(payload);
@@ -242,6 +239,10 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   const auto unchecked_before = s.unchecked_bytes;
   std::size_t checked_bytes = 0;
   for (auto& r : *requests) {
+    if (client->level < client_level_oldest) {
+      hold(*client, {r.id, too_old(client->level)}, false);
+      continue;
+    }
     r.from = from;
     const auto bytes = command_bytes_in(r);
     const bool is_checked = !s.options.side_worker || bytes == 0 || from == credentials{} ||
@@ -249,9 +250,6 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
     checked_bytes += is_checked ? bytes : 0;
     auto why = is_checked ? check(s.options, r) : std::nullopt;
     if (!is_checked && s.unchecked_bytes + bytes > s.options.unchecked_bytes_max) why = overloaded();
-    // An older client could not read the answer.
-    if (why && why->kind == refusal_kind::unauthenticated && client->level < levels::access_control)
-      why->kind = refusal_kind::invalid;
     if (!why && client->open >= s.options.client_requests_max)
       why = refusal{refusal_kind::overloaded, 100, "this client has too many requests in flight"};
     if (why) {

@@ -64,7 +64,7 @@ struct client_endpoint_state {
   };
   struct client {
     client_actor handle;
-    feature_level level = feature_level_first; ///< by which its answers are encoded
+    feature_level level = client_level_oldest; ///< by which its answers are encoded
     std::size_t open = 0;                      ///< requests whose answers have not been sent
     std::deque<held_answer> held;
     std::size_t held_bytes = 0;

@@ -19,6 +19,9 @@ using feature_level = unsigned;
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
 inline constexpr feature_level feature_level_newest = 24;
+/// The level of release 0.6.0. A C++ client and a node work together if both know it, whatever level is in
+/// force in the cluster.
+inline constexpr feature_level client_level_oldest = 24;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -37,7 +40,6 @@ inline constexpr feature_level checked_renewals = 8;
 inline constexpr feature_level initial_administrator = 9;
 inline constexpr feature_level embedding_settings = 9; ///< prefixes, passage size, retries
 inline constexpr feature_level lease_time_left = 9;
-inline constexpr feature_level cluster_id_in_answers = 9;
 inline constexpr feature_level slices = 9;
 inline constexpr feature_level search_warnings = 10;   ///< and browsing, and several sort keys
 inline constexpr feature_level rich_transactions = 10; ///< range reads, nesting, previous values

@@ -77,12 +77,9 @@ void call_tracker::node_answered(feature_level level, cluster_id cluster) {
   if (cluster) node_belongs_to(cluster);
 }
 
-void call_tracker::learn_cluster(const answer& to_status, std::int64_t now_ms) {
-  const auto* status = std::get_if<cluster_status>(&to_status.body);
-  if (status && status->cluster) node_belongs_to(status->cluster);
-  const auto* refused = std::get_if<refusal>(&to_status.body);
-  if (refused && denial_of(refused->kind)) node_.denied_status();
+void call_tracker::pause_if_without_cluster(const answer& to_status, std::int64_t now_ms) {
   if (!node_.awaits_cluster()) return;
+  const auto* refused = std::get_if<refusal>(&to_status.body);
   last_error_ = refused ? refused->detail : "the node belongs to no cluster yet; troupe status says why";
   node_failed_ = true;
   pause(now_ms + ask_cluster_again_ms);
@@ -212,7 +209,7 @@ bool call_tracker::receive_own(answer& a, std::int64_t now_ms) {
     opened(a, now_ms);
   } else if (a.id == status_request_.id) {
     status_request_ = {};
-    learn_cluster(a, now_ms);
+    pause_if_without_cluster(a, now_ms);
     if (auto* status = std::get_if<cluster_status>(&a.body)) {
       // A node that is cut off answers watches, too, and sees no changes.
       if (calls_.has_watches() && !status->leader) node_failed_ = true;

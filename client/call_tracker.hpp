@@ -106,7 +106,7 @@ private:
   void fail(open_call& c, failure_kind kind, std::string detail);
   void finish(open_call& c, call_result result);
   void pause(std::int64_t until_ms) { paused_until_ms_ = std::max(paused_until_ms_, until_ms); }
-  void learn_cluster(const answer& to_status, std::int64_t now_ms);
+  void pause_if_without_cluster(const answer& to_status, std::int64_t now_ms);
   void node_belongs_to(cluster_id cluster);
 
   call_tracker_options options_;

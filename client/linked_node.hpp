@@ -16,8 +16,6 @@ public:
   void knows(feature_level level) { level_ = level; }
   /// Returns the cluster that this one has replaced, or none.
   cluster_id belongs_to(cluster_id cluster);
-  /// An older node names its cluster only in its status, which not every user may read.
-  void denied_status() { checked_ = checked_ || level_ < levels::cluster_id_in_answers; }
   void finished(const open_call& c, const call_result& result) { leases_.note(c.body, result); }
 
   /// The last one that a node has named.
@@ -28,9 +26,9 @@ public:
   bool awaits_cluster() const { return cluster_ && !checked_; }
   /// Whether the call cannot be sent before more is known about the node.
   bool must_wait(const open_call& c) const;
-  /// The result of a call that the node would drop or misread, or that names leases of a former cluster.
+  /// The result of a call that names leases of a former cluster.
   std::optional<call_result> result_without_sending(const open_call& c) const;
-  /// Leaves out of a request what the node or its cluster would not understand.
+  /// Leaves out of a request what belongs to a former cluster.
   void fit(const open_call& c, request& r) const;
   void report_replaced_cluster(const open_call& c, answer& a) const;
 
@@ -40,7 +38,7 @@ private:
   cluster_id cluster_;
   lease_origins leases_;
   feature_level level_ = 0;
-  bool checked_ = false; ///< the node has named its cluster, or cannot
+  bool checked_ = false; ///< the node has named its cluster
 };
 
 } // namespace troupe::client

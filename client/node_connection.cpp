@@ -226,15 +226,33 @@ void count_answers(self_pointer self, const client_answers& batch) {
   from->second.unacknowledged_bytes += batch.payload.size();
 }
 
+/// Gives up the links to this remote actor. The message for calls is `before`, its address, and `after`.
+void drop_links(self_pointer self, const caf::actor_addr& remote, const char* before, const char* after) {
+  auto& s = self->state;
+  std::erase_if(s.links, [&](const auto& numbered) {
+    const auto& [id, one] = numbered;
+    if (one.remote != remote) return false;
+    if (id == s.tracker.link()) {
+      s.book->failed(one.where, now_ms());
+      s.switch_wanted = false;
+    }
+    s.tracker.link_down(id, before + one.where.to_string() + after);
+    return true;
+  });
+}
+
 void take_answers(self_pointer self, std::string_view payload) {
   auto& s = self->state;
+  const auto sender = caf::actor_cast<caf::actor_addr>(self->current_sender());
   const auto cluster = take_cluster(payload);
+  if (!payload.empty() && level_of_answers(payload) < client_level_oldest)
+    return drop_links(self, sender, "the node at ",
+                      " is older than troupe 0.6.0; upgrade it, or use the client of its own release");
   auto answers = decode_answers(payload);
   // Treat an undecodable batch as lost; the calls end by their deadlines.
   if (!answers) return;
   const auto current = s.links.find(s.tracker.link());
-  if (current != s.links.end() &&
-      current->second.remote == caf::actor_cast<caf::actor_addr>(self->current_sender()))
+  if (current != s.links.end() && current->second.remote == sender)
     s.tracker.node_answered(level_of_answers(payload), cluster);
   s.tracker.receive(std::move(*answers), now_ms());
 }
@@ -244,8 +262,14 @@ void send_batches(self_pointer self) {
   while (true) {
     auto batch = s.tracker.next_batch(now_ms());
     if (batch.empty()) break;
-    for (auto& requests : encode_requests_by_level(std::move(batch)))
-      send_to(self, s.links[s.tracker.link()], std::move(requests));
+    auto& to = s.links[s.tracker.link()];
+    // A link begins with this request. At the first level, a node that is too old answers it too, and so
+    // shows its version; it drops all other batches.
+    if (std::holds_alternative<status_request>(batch.front().body)) {
+      send_to(self, to, encode_requests({batch.front()}, feature_level_first));
+      batch.erase(batch.begin());
+    }
+    if (!batch.empty()) send_to(self, to, encode_requests(batch));
   }
   for (auto& [id, l] : s.links)
     if (s.received[l.remote].unacknowledged_bytes >= acknowledge_bytes) send_to(self, l, {});
@@ -282,20 +306,8 @@ void process(self_pointer self) {
 }
 
 void on_down(self_pointer self, const caf::down_msg& down) {
-  auto& s = self->state;
-  s.received.erase(down.source);
-  for (auto place = s.links.begin(); place != s.links.end();) {
-    if (place->second.remote != down.source) {
-      ++place;
-      continue;
-    }
-    if (place->first == s.tracker.link()) {
-      s.book->failed(place->second.where, now_ms());
-      s.switch_wanted = false;
-    }
-    s.tracker.link_down(place->first, "the connection to " + place->second.where.to_string() + " was lost");
-    place = s.links.erase(place);
-  }
+  self->state.received.erase(down.source);
+  drop_links(self, down.source, "the connection to ", " was lost");
   process(self);
 }
 

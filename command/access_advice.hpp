@@ -24,7 +24,7 @@ struct login_port {
 /// The detail with which a client port refuses a request without a token. That is all it tells such a client,
 /// so `troupe login` reads the HTTP port from it.
 std::string client_port_needs_token(login_port port);
-/// Returns nothing if the text lacks such a detail, as that of a node up to 0.5.0 does.
+/// Returns nothing if the text lacks such a detail.
 std::optional<login_port> login_port_in(std::string_view text);
 
 /// Warns of each prefix that looks like a list or a pattern.

@@ -128,16 +128,9 @@ void serialize(Archive& ar, token_status& v, unsigned) {
   ar& v.expires_s;
 }
 template <class Archive>
-void serialize(Archive& ar, access_listing& v, unsigned level) {
+void serialize(Archive& ar, access_listing& v, unsigned) {
   ar& v.on;
-  if (Archive::is_loading::value || level >= levels::collections) {
-    ar& v.roles;
-  } else { // an older client could not read the listing
-    auto roles = v.roles;
-    for (auto& role : roles)
-      std::erase(role.cluster, permission::collections);
-    ar& roles;
-  }
+  ar& v.roles;
   ar& v.users;
   ar& v.tokens;
 }

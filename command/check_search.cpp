@@ -223,33 +223,6 @@ bool browses(const search_request& r) {
   return r.vector.empty() && !r.like && asks_for_all(r);
 }
 
-bool is_misread_below_level_10(const search_request& r) {
-  return !r.then_by.empty() || r.literal_sort ||
-         (r.syntax == search_syntax::plain && !r.query.empty() && asks_for_all(r));
-}
-
-bool needs_level_11(const search_request& r) {
-  return !r.collection.empty() || !r.distinct.empty() || !r.select.empty() || r.relevant || r.fill ||
-         !r.further.empty() || (r.mode == search_mode::hybrid && !r.sort.empty() && !browses(r));
-}
-
-bool needs_level_16(const search_request& r) {
-  return r.auto_similarity || r.fill_before_filter || r.near || r.box || !r.boosts.empty() ||
-         !r.collation.empty() ||
-         std::ranges::any_of(r.facets, [](const facet_request& facet) { return !facet.query.empty(); }) ||
-         std::ranges::any_of(r.further, [](const search_request& other) { return needs_level_16(other); });
-}
-
-bool needs_level_21(const search_request& r) {
-  return r.group_size || r.relevant_after_filter || r.now_ms != 0 || r.matches_from ||
-         std::ranges::any_of(r.further, needs_level_21);
-}
-
-bool needs_level_22(const search_request& r) {
-  return r.passages != 0 || r.like || r.include_vectors || r.keys || r.ef || r.text_fallback ||
-         std::ranges::any_of(r.further, needs_level_22);
-}
-
 std::optional<search_result> check_no_cursor(const search_request& r) {
   if (!r.paged && r.cursor.empty()) return {};
   return bad(r.paged ? "paged" : "cursor", "a multi-search does not support cursors; use offset");

@@ -22,14 +22,6 @@ bool is_blank_or_star(std::string_view query);
 bool asks_for_all(const search_request& r);
 /// Whether there is no vector either. Such a search is answered in text mode, whatever mode it names.
 bool browses(const search_request& r);
-/// Whether an older node would order by the first key alone, or find nothing for a plain *.
-bool is_misread_below_level_10(const search_request& r);
-/// Whether an older node would ignore a part of the request, or refuse it.
-bool needs_level_11(const search_request& r);
-/// Likewise for levels 16 and 21.
-bool needs_level_16(const search_request& r);
-bool needs_level_21(const search_request& r);
-bool needs_level_22(const search_request& r);
 
 /// These words follow "filter: " in the warning about a comparison that is spelt otherwise than the values.
 inline constexpr std::string_view unmatched_comparison = "no value matches ";

@@ -1,11 +1,8 @@
 #include "command/codec.hpp"
 
-#include "command/check_search.hpp"
 #include "command/command_archive.hpp"
-#include "command/counted_range.hpp"
 
 #include <algorithm>
-#include <map>
 
 namespace troupe {
 
@@ -26,11 +23,10 @@ error unknown_version(std::string_view what, std::uint8_t version) {
 }
 
 template <class T>
-result<T> decode_batch(std::string_view bytes, std::string_view what) {
+result<T> decode_batch(std::string_view bytes, std::string_view what, feature_level oldest) {
   if (bytes.empty()) return error{errc::corrupt, std::string(what) + ": empty"};
   auto version = static_cast<std::uint8_t>(bytes[0]);
-  if (version < batch_format_version + feature_level_first ||
-      version > batch_format_version + feature_level_newest)
+  if (version < batch_format_version + oldest || version > batch_format_version + feature_level_newest)
     return unknown_version(what, version);
   return decode<T>(bytes.substr(1), what, version - batch_format_version);
 }
@@ -160,91 +156,12 @@ std::optional<transaction> read_only_transaction(std::string_view command) {
   return std::move(*t);
 }
 
-namespace {
-
-/// Requests that only nodes which know leases and watches can read.
-bool needs_expiry_level(const request& r) {
-  if (const auto* read = std::get_if<read_request>(&r.body))
-    return std::holds_alternative<lease_query>(read->body) ||
-           std::holds_alternative<lease_keys_query>(read->body);
-  return std::holds_alternative<renew_leases_request>(r.body) ||
-         std::holds_alternative<watch_request>(r.body);
-}
-
-bool asks_for_time_left(const request& r) {
-  const auto* read = std::get_if<read_request>(&r.body);
-  const auto* leases = read ? std::get_if<lease_query>(&read->body) : nullptr;
-  return leases && leases->with_time_left;
-}
-
-bool is_rich_read(const request& r) {
-  const auto* read = std::get_if<read_request>(&r.body);
-  if (!read) return false;
-  const auto* range = std::get_if<range_query>(&read->body);
-  return !read->wait_for_revision || (range && range->scans());
-}
-
-bool lists_directories_or_versions(const request& r) {
-  const auto* read = std::get_if<read_request>(&r.body);
-  return read && (std::holds_alternative<directory_query>(read->body) ||
-                  std::holds_alternative<versions_query>(read->body));
-}
-
-feature_level level_needed(const request& r) {
-  if (const auto* write = std::get_if<write_request>(&r.body); write && write->omits_prefix)
-    return levels::guarded_changes;
-  if (std::holds_alternative<flush_request>(r.body)) return levels::backup_flushes;
-  if (std::holds_alternative<verify_request>(r.body) || std::holds_alternative<key_hash_request>(r.body) ||
-      std::holds_alternative<restore_notice>(r.body))
-    return levels::replica_checks;
-  if (const auto* read = std::get_if<read_request>(&r.body); read && asks_for_vectors(read->body))
-    return levels::kept_vectors;
-  if (lists_directories_or_versions(r)) return levels::directories;
-  if (std::holds_alternative<collections_request>(r.body)) return levels::collections;
-  if (const auto* read = std::get_if<read_request>(&r.body); read && counted_range(read->body))
-    return levels::range_count;
-  if (is_rich_read(r)) return levels::rich_transactions;
-  if (asks_for_time_left(r)) return levels::lease_time_left;
-  if (std::holds_alternative<access_request>(r.body)) return levels::access_control;
-  if (needs_expiry_level(r)) return levels::expiry;
-  const auto* search = std::get_if<search_request>(&r.body);
-  if (!search) return feature_level_first;
-  if (search->strict) return levels::guarded_changes;
-  if (needs_level_22(*search)) return levels::retrieval;
-  if (needs_level_21(*search)) return levels::groups;
-  if (needs_level_16(*search)) return levels::places;
-  if (needs_level_11(*search)) return levels::result_pages;
-  if (is_misread_below_level_10(*search)) return levels::search_warnings;
-  if (search->min_similarity) return levels::min_similarity;
-  const bool has_weights =
-      std::ranges::any_of(search->fields, [](auto& f) { return f.find('^') != std::string::npos; });
-  return search->syntax != search_syntax::query || !search->sort.empty() || has_weights ? levels::plain_search
-                                                                                        : feature_level_first;
-}
-
-} // namespace
-
-feature_level level_needed(const std::vector<request>& batch) {
-  feature_level needed = feature_level_first;
-  for (const auto& r : batch)
-    needed = std::max(needed, level_needed(r));
-  return needed;
-}
-
-std::string encode_requests(const std::vector<request>& batch, std::optional<feature_level> level) {
-  return encode_batch(batch, level.value_or(level_needed(batch)));
-}
-std::vector<std::string> encode_requests_by_level(std::vector<request> batch) {
-  std::map<feature_level, std::vector<request>> by_level;
-  for (auto& r : batch)
-    by_level[level_needed(r)].push_back(std::move(r));
-  std::vector<std::string> out;
-  for (auto& [level, part] : by_level)
-    out.push_back(encode_requests(part, level));
-  return out;
+std::string encode_requests(const std::vector<request>& batch, feature_level level) {
+  return encode_batch(batch, level);
 }
 result<std::vector<request>> decode_requests(std::string_view bytes) {
-  return decode_batch<std::vector<request>>(bytes, "requests");
+  // Release 0.1.0 had no levels, and wrote 0. Its requests are read too, so that they can be refused.
+  return decode_batch<std::vector<request>>(bytes, "requests", 0);
 }
 
 std::string with_token(std::string_view token, std::string_view requests) {
@@ -262,7 +179,7 @@ std::string encode_answers(const std::vector<answer>& batch, feature_level level
   return encode_batch(batch, level);
 }
 result<std::vector<answer>> decode_answers(std::string_view bytes) {
-  return decode_batch<std::vector<answer>>(bytes, "answers");
+  return decode_batch<std::vector<answer>>(bytes, "answers", client_level_oldest);
 }
 
 namespace {

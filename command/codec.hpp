@@ -45,20 +45,19 @@ std::optional<transaction> read_only_transaction(std::string_view command);
 /// the key; empty keys are invalid.
 result<void> validate(const command& c, const command_bounds& bounds);
 
-/// The feature level that a node needs to understand these requests. A node drops a batch of a later level.
-feature_level level_needed(const std::vector<request>& batch);
-/// Requests are encoded at the level that they need, unless another one is given; answers at the newest level
-/// that the client has announced. Decoding fails with errc::foreign for a batch of another version.
-std::string encode_requests(const std::vector<request>& batch, std::optional<feature_level> level = {});
-/// One encoded batch for each feature level that the requests need, so that a node of an older version drops
-/// only those that it does not know.
-std::vector<std::string> encode_requests_by_level(std::vector<request> batch);
+/// Encodes requests for a node that knows this level. A node drops a batch of a level that it does not know.
+std::string encode_requests(const std::vector<request>& batch, feature_level level = client_level_oldest);
+/// Reads a batch of any level that this build knows, because a client of 0.6.0 encodes each request at the
+/// lowest level that has it. errc::foreign for a batch of another version.
 result<std::vector<request>> decode_requests(std::string_view bytes);
 /// Puts a token, of at most 255 bytes, before an encoded batch of requests.
 std::string with_token(std::string_view token, std::string_view requests);
 /// Removes the token from the front of such bytes, and returns it; nothing if they have none.
 std::optional<std::string_view> take_token(std::string_view& requests);
+/// Encodes answers for a client that has announced this level. Below client_level_oldest it can read only
+/// refusals.
 std::string encode_answers(const std::vector<answer>& batch, feature_level level = feature_level_newest);
+/// errc::foreign for a batch below client_level_oldest, or of another version.
 result<std::vector<answer>> decode_answers(std::string_view bytes);
 
 /// Encoding of results in the session table and in snapshots.

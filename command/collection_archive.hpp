@@ -81,7 +81,7 @@ void serialize(Archive& ar, collections_request& v, unsigned) {
   ar& v.name;
 }
 template <class Archive>
-void serialize(Archive& ar, collection_status& v, unsigned level) {
+void serialize(Archive& ar, collection_status& v, unsigned) {
   ar& v.name;
   ar& v.settings;
   ar& v.documents;
@@ -90,7 +90,7 @@ void serialize(Archive& ar, collection_status& v, unsigned level) {
   ar& v.built;
   ar& v.memory_bytes;
   ar& v.warnings;
-  if (level >= levels::collection_models) ar& v.model;
+  ar& v.model;
 }
 template <class Archive>
 void serialize(Archive& ar, collection_listing& v, unsigned) {

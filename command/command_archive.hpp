@@ -209,21 +209,19 @@ void serialize(Archive& ar, item_vectors& v, unsigned) {
       throw archive_error("vectors that cannot be read");
 }
 template <class Archive>
-void serialize(Archive& ar, query_result& v, unsigned level) {
+void serialize(Archive& ar, query_result& v, unsigned) {
   ar& v.code;
   ar& v.revision;
   ar& v.compacted;
   ar& v.items;
   ar& v.more;
-  if (level < levels::expiry) return;
   ar& v.ends;
   ar& v.leases;
-  if (level >= levels::range_count) ar& v.count;
-  if (level < levels::directories) return;
+  ar& v.count;
   ar& v.directories;
   ar& v.next_start;
   ar& v.deletions;
-  if (level >= levels::kept_vectors) ar& v.vectors;
+  ar& v.vectors;
 }
 
 template <class Archive>
@@ -322,7 +320,7 @@ void serialize(Archive& ar, leader_view& v, unsigned) {
   ar& v.members;
 }
 template <class Archive>
-void serialize(Archive& ar, member_status& v, unsigned level) {
+void serialize(Archive& ar, member_status& v, unsigned) {
   ar& v.id;
   ar& v.peer_address;
   ar& v.http_address;
@@ -334,13 +332,13 @@ void serialize(Archive& ar, member_status& v, unsigned level) {
   ar& v.disk_full;
   ar& v.version;
   ar& v.known_level;
-  if (level >= levels::lost_log_detection) ar& v.lost_log;
-  if (level >= levels::node_reports) ar& v.usage;
-  if (level >= levels::replica_checks) ar& v.replica;
-  if (level >= levels::read_replicas) ar& v.read_replica;
+  ar& v.lost_log;
+  ar& v.usage;
+  ar& v.replica;
+  ar& v.read_replica;
 }
 template <class Archive>
-void serialize(Archive& ar, cluster_status& v, unsigned level) {
+void serialize(Archive& ar, cluster_status& v, unsigned) {
   ar& v.cluster;
   ar& v.self;
   ar& v.role;
@@ -366,11 +364,10 @@ void serialize(Archive& ar, cluster_status& v, unsigned level) {
   ar& v.waiting;
   ar& v.search;
   ar& v.recovered;
-  if (level >= levels::node_reports) ar& v.by_leader;
-  if (level < levels::replica_checks) return;
+  ar& v.by_leader;
   ar& v.backup;
   ar& v.compared_unix_ms;
-  if (level >= levels::address_reports) ar& v.address_problem;
+  ar& v.address_problem;
 }
 template <class Archive>
 void serialize(Archive& ar, snapshot_result& v, unsigned) {
@@ -397,12 +394,11 @@ void serialize(Archive& ar, backup_part& v, unsigned) {
   ar& v.bytes;
 }
 template <class Archive>
-void serialize(Archive& ar, answer& v, unsigned level) {
+void serialize(Archive& ar, answer& v, unsigned) {
   ar& v.id;
   ar& v.body;
   // Not with the result itself, whose encoding is also that of sessions and snapshots.
-  if (auto* written = std::get_if<command_result>(&v.body); written && level >= levels::search_warnings)
-    ar & written->warnings;
+  if (auto* written = std::get_if<command_result>(&v.body)) ar & written->warnings;
 }
 
 } // namespace troupe

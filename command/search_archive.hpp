@@ -194,14 +194,14 @@ void serialize(Archive& ar, score_factor& v, unsigned) {
   serialize_finite(ar, v.factor);
 }
 template <class Archive>
-void serialize(Archive& ar, search_explanation& v, unsigned level) {
+void serialize(Archive& ar, search_explanation& v, unsigned) {
   ar& v.text;
   serialize_finite(ar, v.text_score);
   ar& v.text_rank;
   serialize_finite(ar, v.vector_score);
   ar& v.vector_rank;
   ar& v.passage;
-  if (level >= levels::places) ar& v.boosts;
+  ar& v.boosts;
 }
 template <class Archive>
 void serialize(Archive& ar, search_passage& v, unsigned) {
@@ -213,7 +213,7 @@ void serialize(Archive& ar, search_passage& v, unsigned) {
   serialize_finite(ar, v.score);
 }
 template <class Archive>
-void serialize_one(Archive& ar, search_hit& v, unsigned level) {
+void serialize_one(Archive& ar, search_hit& v) {
   ar& v.key;
   ar& v.mod_revision;
   ar& v.type;
@@ -221,12 +221,10 @@ void serialize_one(Archive& ar, search_hit& v, unsigned level) {
   serialize_finite(ar, v.score);
   ar& v.highlights;
   ar& v.explanation;
-  if (level < levels::places) return;
   ar& v.distance;
   ar& v.pinned;
   if constexpr (Archive::is_loading::value)
     if (!std::isfinite(v.distance.value_or(0))) throw archive_error("not a finite number");
-  if (level < levels::retrieval) return;
   ar& v.passages;
   ar& v.vectors;
   if constexpr (Archive::is_loading::value)
@@ -234,17 +232,16 @@ void serialize_one(Archive& ar, search_hit& v, unsigned level) {
       throw archive_error("vectors that cannot be read");
 }
 template <class Archive>
-void serialize(Archive& ar, search_hit& v, unsigned level) {
-  serialize_one(ar, v, level);
-  if (level < levels::groups) return;
+void serialize(Archive& ar, search_hit& v, unsigned) {
+  serialize_one(ar, v);
   ar& v.group_count;
-  serialize_list(ar, v.group_hits, [&](search_hit& one) { serialize_one(ar, one, level); });
+  serialize_list(ar, v.group_hits, [&](search_hit& one) { serialize_one(ar, one); });
 }
 template <class Archive>
-void serialize(Archive& ar, facet_value& v, unsigned level) {
+void serialize(Archive& ar, facet_value& v, unsigned) {
   ar& v.value;
   ar& v.count;
-  if (level >= levels::plain_search) ar& v.tag;
+  ar& v.tag;
   if constexpr (Archive::is_loading::value) {
     if (v.tag == facet_value::type::number) require_json_number(v.value);
     if (v.tag == facet_value::type::boolean && v.value != "true" && v.value != "false")
@@ -262,11 +259,10 @@ void serialize(Archive& ar, facet_result& v, unsigned) {
   ar& v.values;
 }
 template <class Archive>
-void serialize(Archive& ar, facet_range& v, unsigned level) {
+void serialize(Archive& ar, facet_range& v, unsigned) {
   ar& v.field;
   serialize_finite(ar, v.min);
   serialize_finite(ar, v.max);
-  if (level < levels::places) return;
   ar& v.exact_min;
   ar& v.exact_max;
   if constexpr (Archive::is_loading::value)
@@ -274,7 +270,7 @@ void serialize(Archive& ar, facet_range& v, unsigned level) {
       if (!exact->empty()) require_json_number(*exact);
 }
 template <class Archive>
-void serialize_one(Archive& ar, search_result& v, unsigned level) {
+void serialize_one(Archive& ar, search_result& v) {
   ar& v.code;
   ar& v.hits;
   ar& v.total;
@@ -287,23 +283,21 @@ void serialize_one(Archive& ar, search_result& v, unsigned level) {
   ar& v.detail;
   ar& v.begin;
   ar& v.end;
-  if (level >= levels::plain_search) ar& v.corrections;
-  if (level >= levels::search_warnings) ar& v.warnings;
-  if (level >= levels::result_pages) ar& v.facet_stats;
-  if (level < levels::groups) return;
+  ar& v.corrections;
+  ar& v.warnings;
+  ar& v.facet_stats;
   ar& v.counts_cut;
   ar& v.now_ms;
-  if (level >= levels::retrieval) ar& v.text_fallback;
+  ar& v.text_fallback;
 }
 template <class Archive>
-void serialize(Archive& ar, search_result& v, unsigned level) {
-  serialize_one(ar, v, level);
-  if (level >= levels::result_pages)
-    serialize_list(ar, v.further, [&](search_result& one) { serialize_one(ar, one, level); });
+void serialize(Archive& ar, search_result& v, unsigned) {
+  serialize_one(ar, v);
+  serialize_list(ar, v.further, [&](search_result& one) { serialize_one(ar, one); });
 }
 
 template <class Archive>
-void serialize(Archive& ar, search_status& v, unsigned level) {
+void serialize(Archive& ar, search_status& v, unsigned) {
   ar& v.text_on;
   ar& v.vectors_on;
   ar& v.ready;
@@ -313,12 +307,10 @@ void serialize(Archive& ar, search_status& v, unsigned level) {
   ar& v.vectors;
   ar& v.pending;
   ar& v.model;
-  if (level >= levels::embedding_settings) ar& v.failed;
-  if (level >= levels::kept_vectors) {
-    ar& v.client_dimension;
-    ar& v.by_direction;
-  }
-  if (level >= levels::retrieval) ar& v.vectors_waiting;
+  ar& v.failed;
+  ar& v.client_dimension;
+  ar& v.by_direction;
+  ar& v.vectors_waiting;
 }
 
 } // namespace troupe

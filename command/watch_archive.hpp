@@ -26,11 +26,11 @@ void serialize(Archive& ar, item_end& v, unsigned) {
   ar& v.lease;
 }
 template <class Archive>
-void serialize(Archive& ar, lease_status& v, unsigned level) {
+void serialize(Archive& ar, lease_status& v, unsigned) {
   ar& v.id;
   ar& v.ttl_ms;
   ar& v.keys;
-  if (level >= levels::lease_time_left) ar& v.left_ms;
+  ar& v.left_ms;
 }
 template <class Archive>
 void serialize(Archive& ar, watch_request& v, unsigned) {
@@ -43,12 +43,12 @@ void serialize(Archive& ar, watch_request& v, unsigned) {
   ar& v.previous;
 }
 template <class Archive>
-void serialize(Archive& ar, key_event& v, unsigned level) {
+void serialize(Archive& ar, key_event& v, unsigned) {
   ar& v.what;
   ar& v.matching;
   ar& v.now;
   ar& v.before;
-  if (level >= levels::rich_transactions) ar& v.position;
+  ar& v.position;
 }
 template <class Archive>
 void serialize(Archive& ar, revision_events& v, unsigned) {

@@ -33,8 +33,8 @@ struct client_requests {
   std::uint64_t acknowledged = 0;
 };
 
-/// Answers that became available since the last message, encoded by encode_answers(). For clients of feature
-/// level 9 the id of the cluster precedes them, once the node knows it.
+/// Answers that became available since the last message, encoded by encode_answers(). The id of the
+/// cluster precedes them, once the node knows it.
 struct client_answers {
   std::string payload;
 };
@@ -44,7 +44,7 @@ struct client_answers {
 std::string with_cluster(cluster_id cluster, std::string_view answers);
 /// Removes the id from the front of such bytes, and returns it; none if they have none.
 cluster_id take_cluster(std::string_view& answers);
-/// The newest level that both the node and the client know. Precondition: decode_answers() takes the bytes.
+/// The newest level that both the node and the client know. Precondition: the bytes are not empty.
 feature_level level_of_answers(std::string_view answers);
 
 template <class Inspector>

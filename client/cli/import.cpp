@@ -90,18 +90,11 @@ result<importer::options> reading_options(const import_arguments& o, dump_lines&
   return reading;
 }
 
-/// A node of release 0.3.0 cannot return vectors, and a sync needs them only for a warning.
-result<query_result> scan_for_sync(client& from, const range_query& range) {
-  auto page = from.scan(range);
-  if (!page && range.vectors && page.error().kind == failure_kind::conflict) return query_result{};
-  return page;
-}
-
 /// A sync through a client, whose failures keep their kinds.
 class client_sync : public importer::prefix_sync {
 public:
   client_sync(client& to, const importer::options& reading, std::optional<std::uint64_t> max_deletes)
-      : prefix_sync({[this, &to](const range_query& range) { return noted(scan_for_sync(to, range)); },
+      : prefix_sync({[this, &to](const range_query& range) { return noted(to.scan(range)); },
                      [this, &to](transaction deletions) { return noted(to.transact(std::move(deletions))); },
                      [this, &to] { return noted(collections_of(to)); }},
                     reading, max_deletes) {}

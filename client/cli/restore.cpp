@@ -37,9 +37,8 @@ result<std::string> model_of_cluster(client& to, const embedding_model& of_backu
 result<void> warn_if_unprotected(const cli_options& o, client& to, const storage::state_machine& backup) {
   if (!backup.access().on_since()) return {};
   const auto access = to.access({.own = true});
-  // A conflict: the feature level has no users yet.
-  if (!access && access.error().kind != failure_kind::conflict) return access.error();
-  if (!access || !access->on)
+  if (!access) return access.error();
+  if (!access->on)
     report(
         o, "warning",
         "these keys come from a cluster with users, and this cluster is open: everybody can read and change "
@@ -102,7 +101,7 @@ struct restored_vectors {
   const storage::read_view& backup;
   std::string cluster_model; ///< as model_of_cluster() returns it
   collection_table present = {};
-  std::uint64_t left_out = 0; ///< of clients
+  std::uint64_t left_out = 0;      ///< of clients
   bool lacks_shared_model = false; ///< Vectors are left out because the two clusters have different models.
 
   void report_left_out(const cli_options& o) const {
@@ -163,12 +162,12 @@ auto load_backup(const cli_options& o, const std::string& path) {
   return storage::load_snapshot(real_file_system(), path, feature_level_newest, spilled_values());
 }
 
-/// For the audit log. An older node cannot be told.
+/// For the audit log.
 result<void> announce(const load_arguments& o, client& to, const std::string& source, revision_t revision) {
   constexpr auto shown = restore_notice::text_bytes_max;
   const auto noted = bounded_calls{to}.ask<query_result>(
       restore_notice{source.substr(0, shown), revision, o.prefix.substr(0, shown), o.replace});
-  if (noted || noted.error().kind == failure_kind::conflict) return {};
+  if (noted) return {};
   return noted.error();
 }
 

@@ -145,7 +145,6 @@ private:
 result<collection_table> collections_of(client& cluster) {
   const auto listed = cluster.collections();
   if (listed) return collection_table::of_listing(*listed);
-  if (listed.error().kind == failure_kind::conflict) return collection_table{};
   return listed.error();
 }
 

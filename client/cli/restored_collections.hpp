@@ -7,7 +7,7 @@
 
 namespace troupe::client {
 
-/// Returns those that the caller may see. A node that is too old for collections has none.
+/// Returns those that the caller may see.
 result<collection_table> collections_of(client& cluster);
 
 /// Creates or changes the collections that the restored keys concern, and returns their names. A setting of

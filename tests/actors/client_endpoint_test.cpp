@@ -109,7 +109,6 @@ TEST_F(client_endpoint_test, the_sink_of_a_batch_is_the_endpoint) {
 
 TEST_F(client_endpoint_test, bytes_that_are_no_batch_are_dropped) {
   a.tell(endpoint, client_requests{spoken, "nonsense"});
-  a.tell(endpoint, client_requests{client_protocol_version, encode_requests({put_request(1, "k", "1")})});
   auto cut = encode_requests({put_request(1, "k", "1")});
   cut.pop_back();
   a.tell(endpoint, client_requests{spoken, cut});
@@ -118,47 +117,51 @@ TEST_F(client_endpoint_test, bytes_that_are_no_batch_are_dropped) {
   EXPECT_TRUE(a.log().empty());
 }
 
-TEST_F(client_endpoint_test, a_client_of_the_first_version_is_told_that_it_is_too_old) {
-  command opening;
-  opening.body = open_session{};
-  const std::vector<request> asked{
-      {1, 500, write_request{encode_command(opening)}}, put_request(2, "k", "1"), {3, 500, status_request{}}};
-  a.tell(endpoint, client_requests{client_protocol_version, encode_requests(asked, 0)});
-  s.run();
-  EXPECT_TRUE(raft.log().empty());
-  auto payload = a.take<client_answers>().at(0).payload;
-  ASSERT_EQ(payload.front(), batch_format_version) << "it reads no other";
-  ++payload.front();
-  const auto told = decode_answers(payload).value();
-  ASSERT_EQ(told.size(), 3u);
-  EXPECT_TRUE(std::get<command_result>(told[0].body).session) << "it would ask again until its timeout";
-  for (auto& one : {told[1], told[2]}) {
-    EXPECT_EQ(refusal_in(one), refusal_kind::invalid);
-    EXPECT_NE(std::get<refusal>(one.body).detail.find("too old"), std::string::npos);
+TEST_F(client_endpoint_test, a_client_of_a_release_before_0_6_is_told_to_upgrade) {
+  for (const feature_level level : {0, 8, 22}) {
+    const auto version = static_cast<std::uint16_t>(client_protocol_version + level);
+    const std::vector<request> asked{put_request(1, "k", "1"), {2, 500, status_request{}}};
+    a.tell(endpoint, client_requests{version, encode_requests(asked, level)});
+    s.run();
+    EXPECT_TRUE(raft.log().empty());
+    auto payload = a.take<client_answers>().at(0).payload;
+    ASSERT_EQ(level_of_answers(payload), level) << "it reads no later one";
+    payload.front() = static_cast<char>(batch_format_version + client_level_oldest);
+    const auto told = decode_answers(payload).value();
+    ASSERT_EQ(told.size(), 2u);
+    for (const auto& one : told) {
+      EXPECT_EQ(refusal_in(one), level == 0 ? refusal_kind::invalid : refusal_kind::forbidden);
+      EXPECT_NE(std::get<refusal>(one.body).detail.find("upgrade the client"), std::string::npos);
+    }
   }
 }
 
-TEST_F(client_endpoint_test, answers_name_the_cluster_to_clients_that_know_that) {
+TEST_F(client_endpoint_test, a_client_of_0_6_is_served_although_it_encodes_a_put_at_the_first_level) {
+  const std::uint16_t version = client_protocol_version + 24;
+  a.tell(endpoint,
+         client_requests{version, encode_requests({put_request(7, "k", "1")}, feature_level_first)});
+  s.run();
+  answer_with({result_of(passed_on().at(0).id, 1)});
+  EXPECT_EQ(answers(a), std::vector{result_of(7, 1)});
+}
+
+TEST_F(client_endpoint_test, answers_name_the_cluster_once_the_node_knows_it) {
   const auto known = std::make_shared<known_cluster>();
   client_endpoint_options o;
   o.cluster = known;
   endpoint = s.spawn(client_endpoint_behavior, o, raft.as<raft_actor>());
-  const auto cluster_named_at = [&](feature_level level) {
-    const auto version = static_cast<std::uint16_t>(client_protocol_version + level);
-    a.tell(endpoint, client_requests{version, encode_requests({{1, 500, status_request{}}})});
-    s.run();
+  const auto cluster_named = [&] {
+    ask(a, {{1, 500, status_request{}}});
     answer_with({{passed_on().at(0).id, refusal{}}});
     const auto message = a.take<client_answers>().at(0);
     std::string_view payload = message.payload;
     const auto named = take_cluster(payload);
     EXPECT_TRUE(decode_answers(payload));
-    EXPECT_EQ(level_of_answers(payload), level);
     return named;
   };
-  EXPECT_FALSE(cluster_named_at(9));
+  EXPECT_FALSE(cluster_named());
   known->set({3, 4});
-  EXPECT_EQ(cluster_named_at(9), (cluster_id{3, 4}));
-  EXPECT_FALSE(cluster_named_at(8));
+  EXPECT_EQ(cluster_named(), (cluster_id{3, 4}));
 }
 
 TEST_F(client_endpoint_test, what_is_beyond_the_bounds_is_refused_alone) {

@@ -1,4 +1,4 @@
-// The call tracker with nodes of another cluster, of an older version, and behind a slow network.
+// The call tracker with nodes of another cluster, and behind a slow network.
 
 #include "tests/client/call_tracker_fixture.hpp"
 
@@ -25,13 +25,13 @@ protected:
     x.link_down(link_, "lost");
     x.link_up(++link_, now);
   }
-  /// Answers the question that has to precede all calls, as a node of version 0.2.0 does.
+  /// Answers the question that has to precede all calls.
   void node_is_of(cluster_id cluster) {
     const auto asked = one();
     ASSERT_TRUE(std::holds_alternative<status_request>(asked.body));
     cluster_status status;
     status.cluster = cluster;
-    x.node_answered(8, {});
+    x.node_answered(feature_level_newest, cluster);
     answer_to(asked.id, status);
   }
 
@@ -108,46 +108,13 @@ TEST_F(call_clusters, a_node_without_a_cluster_is_asked_for_nothing_but_its_stat
   EXPECT_TRUE(std::holds_alternative<renew_leases_request>(one().body));
 }
 
-TEST_F(call_clusters, an_older_node_serves_a_user_who_may_not_read_its_status) {
+TEST_F(call_clusters, a_user_who_may_not_read_the_status_is_served_when_the_refusal_names_the_cluster) {
   reconnect();
   submit(read_of("k"));
   const auto asked = one();
-  x.node_answered(8, {});
+  x.node_answered(feature_level_newest, first_cluster);
   refuse(asked.id, refusal_kind::forbidden);
   EXPECT_TRUE(std::holds_alternative<read_request>(one().body));
-}
-
-TEST_F(call_clusters, the_time_left_of_a_lease_is_requested_only_from_nodes_that_support_it) {
-  submit(read_request{lease_query{{}, {}, true}});
-  EXPECT_EQ(level_needed(sent()), 9U);
-  reconnect();
-  node_is_of(first_cluster);
-  EXPECT_EQ(level_needed(sent()), 6U);
-}
-
-TEST_F(call_clusters, a_count_fails_at_once_on_a_node_that_does_not_support_it) {
-  range_query all;
-  all.count = count_mode::only;
-  const auto call = submit(read_request{all});
-  EXPECT_EQ(level_needed(sent()), levels::range_count);
-  reconnect();
-  node_is_of(first_cluster);
-  EXPECT_TRUE(sent().empty());
-  collect();
-  EXPECT_EQ(failure_of(call), failure_kind::conflict);
-}
-
-TEST_F(call_clusters, several_sort_keys_fail_at_once_on_an_older_node) {
-  search_request sorted;
-  sorted.sort = "price";
-  sorted.then_by = {{"name"}};
-  const auto call = submit(sorted);
-  EXPECT_EQ(level_needed(sent()), levels::search_warnings);
-  reconnect();
-  node_is_of(first_cluster);
-  EXPECT_TRUE(sent().empty());
-  collect();
-  EXPECT_EQ(failure_of(call), failure_kind::conflict);
 }
 
 TEST_F(call_clusters, a_large_write_has_more_time_before_it_goes_to_another_node) {

@@ -36,11 +36,12 @@ class fake_node {
 public:
   using script = std::function<reaction(const request&)>;
 
-  /// `decide` is called in the node's actor.
-  fake_node(std::shared_ptr<fake_cluster> cluster, script decide)
+  /// `decide` is called in the node's actor. The node drops batches above the feature level that it `knows`.
+  fake_node(std::shared_ptr<fake_cluster> cluster, script decide, feature_level knows = feature_level_newest)
       : shared_(std::make_shared<shared>()), system_(config_) {
     shared_->cluster = std::move(cluster);
     shared_->decide = std::move(decide);
+    shared_->knows = knows;
     auto endpoint = system_.spawn(&fake_node::behave, shared_);
     auto bound = system_.middleman().publish(endpoint, 0, "127.0.0.1");
     if (!bound) throw std::runtime_error(system_.render(bound.error()));
@@ -72,6 +73,7 @@ private:
   struct shared {
     std::shared_ptr<fake_cluster> cluster;
     script decide;
+    feature_level knows = 0;
     cluster_status status;
   };
 
@@ -79,7 +81,7 @@ private:
     return {[=](const client_requests& batch) {
       auto to = caf::actor_cast<client_actor>(self->current_sender());
       auto requests = decode_requests(batch.payload);
-      if (!requests) return;
+      if (!requests || std::cmp_greater(batch.payload[0] - batch_format_version, s->knows)) return;
       std::vector<answer> answers;
       for (auto& r : *requests) {
         const auto what = s->decide(r);
@@ -91,7 +93,7 @@ private:
         answers.push_back({r.id, serve(*s, r)});
         if (what == reaction::apply_and_die) return self->quit(caf::exit_reason::kill);
       }
-      if (!answers.empty()) self->send(to, client_answers{encode_answers(answers)});
+      if (!answers.empty()) self->send(to, client_answers{encode_answers(answers, s->knows)});
     }};
   }
 

@@ -111,7 +111,6 @@ TEST(check_search, only_words_are_ordered_by_a_field) {
   r.mode = search_mode::hybrid;
   r.vector = {1};
   EXPECT_FALSE(check_search(r));
-  EXPECT_TRUE(needs_level_11(r));
   r.mode = search_mode::semantic;
   EXPECT_EQ(check_search(r).value().part, "sort");
 }
@@ -152,7 +151,6 @@ TEST(several_searches, are_encoded_from_level_11_on) {
   page.relevant = true;
   page.fill = 0;
   const std::vector<request> batch{{1, 500, join_searches({asking(search_mode::text, "a"), page})}};
-  EXPECT_EQ(level_needed(batch), levels::result_pages);
   const auto& sent = std::get<search_request>(batch.front().body);
   EXPECT_EQ(
       decode<search_request>(encode(sent, levels::result_pages), "search", levels::result_pages).value(),

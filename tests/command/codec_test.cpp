@@ -209,7 +209,8 @@ TEST(command_codec, pins_the_format_of_results) {
 }
 
 TEST(command_codec, pins_the_format_of_batches) {
-  EXPECT_EQ(hex(encode_requests({{3, 500, read_request{get_query{"k", revision_t{8}}, consistency::stale}}})),
+  EXPECT_EQ(hex(encode_requests({{3, 500, read_request{get_query{"k", revision_t{8}}, consistency::stale}}},
+                                feature_level_first)),
             "05"
             "01000000"
             "0300000000000000"
@@ -221,14 +222,15 @@ TEST(command_codec, pins_the_format_of_batches) {
             "01"
             "0800000000000000"
             "01");
-  EXPECT_EQ(hex(encode_requests({{3, 500, write_request{blob{"c"}, true}}})), "05"
-                                                                              "01000000"
-                                                                              "0300000000000000"
-                                                                              "f4010000"
-                                                                              "00"
-                                                                              "01000000"
-                                                                              "63"
-                                                                              "01");
+  EXPECT_EQ(hex(encode_requests({{3, 500, write_request{blob{"c"}, true}}}, feature_level_first)),
+            "05"
+            "01000000"
+            "0300000000000000"
+            "f4010000"
+            "00"
+            "01000000"
+            "63"
+            "01");
   EXPECT_EQ(hex(encode_answers({{5, refusal{refusal_kind::overloaded, 250, "no"}}}, feature_level_first)),
             "05"
             "01000000"
@@ -339,34 +341,17 @@ TEST(command_codec, a_command_of_a_later_version_is_foreign_and_not_damaged) {
   EXPECT_EQ(level_needed(encode_command({{}, {}, hold_feature_level{true}}).view()), feature_level_first);
 }
 
-/// Clients of earlier versions know only the query language, and nodes of earlier versions understand them.
-TEST(command_codec, a_search_in_the_query_language_needs_no_new_node) {
+/// A client of 0.6.0 encodes such a search without the member `syntax`.
+TEST(command_codec, a_search_of_the_first_level_is_in_the_query_language) {
   search_request language;
   language.query = "a OR b";
   language.syntax = search_syntax::query;
-  auto bytes = encode_requests({{1, 500, language}});
-  EXPECT_EQ(bytes[0], static_cast<char>(batch_format_version + feature_level_first));
+  auto bytes = encode_requests({{1, 500, language}}, feature_level_first);
   EXPECT_EQ(std::get<search_request>(decode_requests(bytes)->at(0).body), language);
-  bytes = encode_requests({{1, 500, search_request{}}});
-  EXPECT_EQ(bytes[0], static_cast<char>(batch_format_version + 4));
   language.mode = search_mode::semantic;
   language.min_similarity = 0.5;
-  bytes = encode_requests({{1, 500, language}});
-  EXPECT_EQ(bytes[0], static_cast<char>(batch_format_version + 5));
+  bytes = encode_requests({{1, 500, language}}, levels::min_similarity);
   EXPECT_EQ(std::get<search_request>(decode_requests(bytes)->at(0).body), language);
-}
-
-/// A node drops a batch that it cannot read, and the other requests would time out with it.
-TEST(command_codec, requests_that_an_older_node_cannot_read_are_sent_apart) {
-  search_request near;
-  near.syntax = search_syntax::query;
-  near.min_similarity = 0.5;
-  const auto status = [](std::uint64_t id) { return request{id, 500, status_request{}}; };
-  const auto batches = encode_requests_by_level({status(1), {2, 500, near}, status(3)});
-  ASSERT_EQ(batches.size(), 2u);
-  EXPECT_EQ(batches[0][0], static_cast<char>(batch_format_version + feature_level_first));
-  EXPECT_EQ(*decode_requests(batches[0]), (std::vector{status(1), status(3)}));
-  EXPECT_EQ(decode_requests(batches[1])->at(0).id, 2u);
 }
 
 TEST(command_codec, pins_the_format_of_ends) {
@@ -412,10 +397,11 @@ TEST(command_codec, pins_the_format_of_ends) {
 }
 
 TEST(command_codec, a_batch_says_the_feature_level_it_is_encoded_at) {
-  auto bytes = encode_answers({{1, snapshot_result{}}}, feature_level_first);
-  EXPECT_EQ(bytes[0], static_cast<char>(batch_format_version + feature_level_first));
+  EXPECT_EQ(encode_requests({})[0], static_cast<char>(batch_format_version + client_level_oldest));
+  auto bytes = encode_answers({{1, snapshot_result{}}}, client_level_oldest - 1);
+  EXPECT_EQ(decode_answers(bytes).error().code, errc::foreign);
   for (int wrong :
-       {batch_format_version + 0, static_cast<int>(batch_format_version + feature_level_newest + 1)}) {
+       {batch_format_version - 1, static_cast<int>(batch_format_version + feature_level_newest + 1)}) {
     bytes[0] = static_cast<char>(wrong);
     EXPECT_EQ(decode_answers(bytes).error().code, errc::foreign);
     EXPECT_EQ(decode_requests(bytes).error().code, errc::foreign);

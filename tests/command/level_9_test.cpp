@@ -61,25 +61,20 @@ TEST(level_9, prefixes_are_bounded) {
   EXPECT_FALSE(decode_command(encode_command({{}, {}, set_embedding{model}}).view()));
 }
 
-TEST(level_9, a_lease_query_needs_level_9_only_if_it_asks_for_the_time_left) {
+TEST(level_9, a_lease_query_asks_for_the_time_left) {
   const std::vector<request> plain{{1, 100, read_request{lease_query{}}}};
   const std::vector<request> timed{{1, 100, read_request{lease_query{{}, {}, true}}}};
-  EXPECT_EQ(level_needed(plain), 6u);
-  EXPECT_EQ(level_needed(timed), 9u);
-  EXPECT_EQ(decode_requests(encode_requests(timed)).value(), timed);
+  EXPECT_EQ(decode_requests(encode_requests(timed, 6)).value(), plain);
+  EXPECT_EQ(decode_requests(encode_requests(timed, 9)).value(), timed);
 }
 
-TEST(level_9, older_clients_get_answers_without_the_new_members) {
+TEST(level_9, answers_with_its_members_round_trip) {
   query_result leases;
   leases.leases = {{lease_id{1}, 5'000, 0, 1'200}};
   cluster_status status;
   status.search.failed = 3;
   const std::vector<answer> answers{{1, leases}, {2, status}};
-  EXPECT_EQ(decode_answers(encode_answers(answers, 9)).value(), answers);
-
-  leases.leases[0].left_ms = -1;
-  EXPECT_EQ(decode_answers(encode_answers(answers, 8)).value(),
-            (std::vector<answer>{{1, leases}, {2, cluster_status{}}}));
+  EXPECT_EQ(decode_answers(encode_answers(answers)).value(), answers);
 }
 
 } // namespace

@@ -30,25 +30,21 @@ TEST(node_report, a_follower_assesses_the_cluster_from_the_view_of_the_leader) {
   EXPECT_EQ(assess_with_leader(status).state, cluster_state::unknown);
 }
 
-TEST(node_report, usage_and_the_view_of_the_leader_are_encoded_only_from_their_feature_level_on) {
+TEST(node_report, usage_and_the_view_of_the_leader_round_trip) {
   const std::vector<answer> sent{{1, of_follower()}};
-  EXPECT_EQ(*decode_answers(encode_answers(sent, levels::node_reports)), sent);
-  const auto before = decode_answers(encode_answers(sent, levels::node_reports - 1));
-  EXPECT_FALSE(std::get<cluster_status>(before->front().body).by_leader);
-  EXPECT_FALSE(std::get<cluster_status>(before->front().body).members.front().usage);
+  EXPECT_EQ(*decode_answers(encode_answers(sent)), sent);
 }
 
 TEST(listing_codec, directory_and_version_queries_and_their_results_round_trip) {
   const std::vector<request> asked{{1, 5, read_request{directory_query{"a", "b", 1, "/", 2, 3, true}}},
                                    {2, 5, read_request{versions_query{"k", revision_t{7}, 2, 3, true}}}};
-  EXPECT_EQ(level_needed(asked), levels::directories);
-  EXPECT_EQ(*decode_requests(encode_requests(asked)), asked);
+  EXPECT_EQ(*decode_requests(encode_requests(asked, levels::directories)), asked);
   query_result listed;
   listed.directories = {{"a/", 2}};
   listed.next_start = "a0";
   listed.deletions = {{revision_t{3}, true}};
   const std::vector<answer> sent{{1, listed}};
-  EXPECT_EQ(*decode_answers(encode_answers(sent, levels::directories)), sent);
+  EXPECT_EQ(*decode_answers(encode_answers(sent)), sent);
 }
 
 } // namespace

@@ -83,7 +83,7 @@ TEST(rich_command, a_transaction_is_read_only_if_it_has_no_write_session_or_idem
     EXPECT_FALSE(read_only_transaction(bytes.substr(0, size)));
 }
 
-TEST(rich_command, new_forms_of_reads_need_its_level) {
+TEST(rich_command, new_forms_of_reads_round_trip_at_its_level) {
   range_query sorted;
   sorted.sort = sort_target::version;
   range_query filtered;
@@ -91,8 +91,7 @@ TEST(rich_command, new_forms_of_reads_need_its_level) {
   for (const auto& read : {read_request{sorted}, read_request{filtered},
                            read_request{get_query{"k", {}}, consistency::stale, false}}) {
     const std::vector<request> batch{{1, 500, read}};
-    EXPECT_EQ(level_needed(batch), levels::rich_transactions);
-    EXPECT_EQ(decode_requests(encode_requests(batch)).value(), batch);
+    EXPECT_EQ(decode_requests(encode_requests(batch, levels::rich_transactions)).value(), batch);
   }
 }
 

@@ -37,7 +37,7 @@ TEST(search_options, a_boost_is_a_field_or_a_condition) {
     EXPECT_EQ(read(text), "refused") << text;
 }
 
-TEST(search_options, each_option_needs_the_feature_level_of_places_and_round_trips) {
+TEST(search_options, each_option_round_trips_at_the_feature_level_of_places) {
   std::vector<search_request> searches(8);
   searches[0].near = geo_near{"at", 1, 2, 3};
   searches[1].box = geo_box{"at", 1, 2, 3, 4};
@@ -49,8 +49,7 @@ TEST(search_options, each_option_needs_the_feature_level_of_places_and_round_tri
   searches[7].further = {searches[0]};
   for (const auto& search : searches) {
     const std::vector<request> batch{{1, 1'000, search}};
-    EXPECT_EQ(level_needed(batch), levels::places);
-    EXPECT_EQ(decode_requests(encode_requests(batch)).value(), batch);
+    EXPECT_EQ(decode_requests(encode_requests(batch, levels::places)).value(), batch);
   }
   search_result found;
   found.hits.push_back({"k", {}, media_type::text, {}, 1, {}, search_explanation{}, 2.5, true});

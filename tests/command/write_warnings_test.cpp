@@ -7,13 +7,12 @@
 namespace troupe::write_warnings_tests {
 namespace {
 
-TEST(warnings_of_a_write, warnings_are_sent_to_new_clients_but_not_stored_with_the_result) {
+TEST(warnings_of_a_write, warnings_are_sent_to_clients_but_not_stored_with_the_result) {
   const command_result plain;
   auto warned = plain;
   warned.warnings = {"one", "two"};
   const std::vector<answer> answers{{1, warned}};
-  EXPECT_EQ(decode_answers(encode_answers(answers, levels::search_warnings)).value(), answers);
-  EXPECT_EQ(encode_answers(answers, 9), encode_answers({{1, plain}}, 9));
+  EXPECT_EQ(decode_answers(encode_answers(answers)).value(), answers);
   EXPECT_EQ(encode_result(warned), encode_result(plain));
 }
 

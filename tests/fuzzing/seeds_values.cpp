@@ -102,7 +102,7 @@ void make_access_seeds(const seed_sink& keep) {
   keep("commands", "request-access",
        '\1' + with_token("troupe_1", encode_requests({{1, 500, access_request{}}})));
   const access_listing listing{true, {role}, {{"ada", {"r"}, true}}, {{ada, "ada", "t", 1, 2}}};
-  keep("commands", "answer-access", '\2' + encode_answers({{1, listing}}, 7));
+  keep("commands", "answer-access", '\2' + encode_answers({{1, listing}}));
 }
 
 void make_collection_seeds(const seed_sink& keep) {
@@ -116,8 +116,7 @@ void make_collection_seeds(const seed_sink& keep) {
     keep("commands", name, '\0' + std::string(encode_command(c).view()));
     keep("apply", name, entries += entry_of(0, 1, c));
   }
-  keep("commands", "answer-collections",
-       '\2' + encode_answers({{1, collection_listing{{{"shop", shop}}}}}, 11));
+  keep("commands", "answer-collections", '\2' + encode_answers({{1, collection_listing{{{"shop", shop}}}}}));
   auto tuned = shop;
   tuned.geo = tuned.html = tuned.infix = tuned.boosts = {"t"};
   tuned.rules = {{"x", true, {"a1"}, {"a2"}}};
@@ -145,7 +144,7 @@ void make_retrieval_seeds(const seed_sink& keep) {
   for (const auto& one : samples::retrievals())
     searches.push_back({1, 500, one});
   keep("commands", "request-retrieval", '\1' + encode_requests(searches));
-  const auto found = encode_answers({{1, samples::some_retrieved()}}, levels::retrieval);
+  const auto found = encode_answers({{1, samples::some_retrieved()}});
   keep("commands", "answer-retrieval", '\2' + found);
   keep("http_answer", "retrieval", '\x2a' + found);
 }
@@ -205,18 +204,18 @@ void make_value_seeds(const seed_sink& keep) {
   similar.min_similarity = 0.5;
   keep("commands", "request-min-similarity", '\1' + encode_requests({{1, 500, similar}}));
   for (auto& a : samples::answers()) {
-    keep("commands", name("answer-"), '\2' + encode_answers({a}, seed_level));
+    keep("commands", name("answer-"), '\2' + encode_answers({a}));
     for (char plan = 0; plan < 11; ++plan)
       if (plan % 4 == static_cast<char>(a.id % 4))
-        keep("http_answer", name("answer-"), plan + encode_answers({a}, seed_level));
+        keep("http_answer", name("answer-"), plan + encode_answers({a}));
   }
-  keep("http_answer", "every-answer", '\6' + encode_answers(samples::answers(), seed_level));
+  keep("http_answer", "every-answer", '\6' + encode_answers(samples::answers()));
   // To the deletion of a range and to a transaction.
   for (auto& [route, plan] : {std::pair{"deletion-of-range", '\x29'}, std::pair{"deletion-of-txn", '\x05'}})
-    keep("http_answer", route, plan + encode_answers({{1, samples::some_deletions()}}, seed_level));
+    keep("http_answer", route, plan + encode_answers({{1, samples::some_deletions()}}));
   // To a transaction and to /v1/incr.
   for (auto& [route, plan] : {std::pair{"sums-of-txn", '\x05'}, std::pair{"sums-of-incr", '\x11'}})
-    keep("http_answer", route, plan + encode_answers({{1, samples::some_sums()}}, seed_level));
+    keep("http_answer", route, plan + encode_answers({{1, samples::some_sums()}}));
   keep("commands", "result", '\3' + encode_result(samples::some_result()));
   keep("commands", "result-sums", '\3' + encode_result(samples::some_sums()));
   keep("commands", "result-deletions", '\3' + encode_result(samples::some_deletions()));

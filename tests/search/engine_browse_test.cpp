@@ -96,19 +96,17 @@ TEST_F(engine_browse, an_invalid_sort_is_refused_with_an_example_of_the_right_sy
     EXPECT_THAT(sorted(text), HasSubstr("needs the name")) << text;
 }
 
-TEST_F(engine_browse, new_sort_forms_and_search_warnings_need_feature_level_10) {
+TEST_F(engine_browse, sort_keys_and_search_warnings_round_trip) {
   for (const auto& [text, level] : {std::pair{"price:desc", 4U}, {"price,name", 10U}, {"short desc", 10U}}) {
     search_request ask;
     ASSERT_EQ(read_sort(text, ask), "");
     const std::vector<request> batch{{1, 100, ask}};
-    EXPECT_EQ(level_needed(batch), level) << text;
-    EXPECT_EQ(decode_requests(encode_requests(batch)).value(), batch);
+    EXPECT_EQ(decode_requests(encode_requests(batch, level)).value(), batch);
   }
   search_result found;
   found.warnings = {"one"};
   const std::vector<answer> answers{{1, found}};
-  EXPECT_EQ(decode_answers(encode_answers(answers, 10)).value(), answers);
-  EXPECT_EQ(decode_answers(encode_answers(answers, 9)).value(), (std::vector<answer>{{1, search_result{}}}));
+  EXPECT_EQ(decode_answers(encode_answers(answers)).value(), answers);
 }
 
 TEST_F(engine_browse, warns_of_unknown_fields) {

@@ -32,8 +32,6 @@ TEST(collections, need_their_feature_level_and_so_does_their_permission) {
   EXPECT_EQ(level_needed(encode_command({{}, {}, access_change{role}}).view()), levels::access_control);
   role.cluster = {permission::collections};
   EXPECT_EQ(level_needed(encode_command({{}, {}, access_change{role}}).view()), levels::collections);
-  const auto old = decode_answers(encode_answers({{1, access_listing{true, {role}, {}, {}}}}, 10));
-  EXPECT_TRUE(std::get<access_listing>(old->at(0).body).roles.at(0).cluster.empty());
 }
 
 TEST(collections, prefixes_do_not_overlap) {

@@ -307,8 +307,6 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
       ctx_.answers.refuse(w->caller, w->id, outcome_unknown());
     else if (result.code == outcome::denied)
       deny(ctx_, *w);
-    else if (result.code == outcome::drops_vectors) // older clients can cause this outcome, but not decode it
-      ctx_.answers.refuse(w->caller, w->id, not_possible(std::string{explain_refusal(result.code)->text}));
     else
       paced_.answer_write(*w, std::move(result));
   }

@@ -5,7 +5,6 @@ import { randomHex } from "./json.js";
 import { type Answer, errorOf, hasProblem, type Request } from "./protocol.js";
 import { type FailureKind, inBrowser } from "./runtime.js";
 import type { Settings } from "./settings.js";
-import { wantsLists, withLists } from "./vectors.js";
 
 /** Before all nodes are tried again: the limit for a node's Retry-After, and the pause without it. */
 const PAUSE_MAX = 1000;
@@ -16,13 +15,10 @@ const SILENCE = 300;
 const WRITE_MIN = 100;
 /** Without idempotency keys for so long, after the cluster has refused one for lack of space. */
 const KEYLESS = 10_000;
-/** Vectors are sent as lists for so long, after a node has refused base64. */
-const LISTS = 60_000;
 
 /** What one call learns for the next ones. */
 export class Memory {
   keylessUntil = 0;
-  listsUntil = 0;
   /** A node has answered, if only with a refusal: the addresses are right. */
   reached = false;
   /** The id in the last answer that had one. */
@@ -70,8 +66,6 @@ export function attemptLimit(settings: Settings): number {
 export class Attempts {
   /** An earlier attempt may have been applied. */
   inDoubt = false;
-  /** The request as the next attempt has it. */
-  sent: Request;
   private readonly nodes: number;
   private readonly first: number;
   private readonly deadline: number;
@@ -93,7 +87,6 @@ export class Attempts {
     now: number,
     within = Infinity,
   ) {
-    this.sent = request.packed && now < memory.listsUntil ? withLists(request) : request;
     this.nodes = settings.addresses.length;
     this.first = memory.preferred;
     const allowed = Math.min(within, settings.timeout);
@@ -149,7 +142,6 @@ export class Attempts {
   /** Whether this is the answer to the call. If not, go on with `next()`. */
   answered(answer: Answer, now: number): boolean {
     this.memory.heard(answer);
-    if (this.changesVectors(answer, now)) return false;
     if (![502, 503, 504].includes(answer.status)) {
       this.memory.preferred = this.node;
       if (!this.inDoubt || !this.concernsOneAttempt(answer)) return true;
@@ -189,31 +181,12 @@ export class Attempts {
     return last instanceof Unavailable ? last : new Unavailable(last.message, details);
   }
 
-  /** Whether to go on with the other form of the vectors. Both have one idempotency key, so only one is applied. */
-  private changesVectors(answer: Answer, now: number): boolean {
-    if (this.sent.packed && wantsLists(answer)) {
-      this.memory.listsUntil = now + LISTS;
-      this.sent = withLists(this.request);
-      this.nextPause = 0;
-      return true;
-    }
-    if (this.sent === this.request || answer.status !== 422) return false;
-    // The key belongs to the attempt in base64, whose result only a newer node can repeat.
-    this.sent = this.request;
-    this.inDoubt = true;
-    this.tried++;
-    this.nextPause = PAUSE_MAX;
-    return true;
-  }
-
   /**
    * Whether the answer leaves open what became of an earlier attempt. Results and failed conditions are remembered
    * under the idempotency key, and an invalid request was invalid before. Other refusals depend on the node or the
    * proxy: full memory, a feature level that it has not reached, a token.
    */
   private concernsOneAttempt(answer: Answer): boolean {
-    // A newer node may have accepted these vectors.
-    if (this.request.packed && [400, 413].includes(answer.status)) return true;
     if ([200, 201, 400, 412, 413, 414, 415, 422].includes(answer.status)) return false;
     if (answer.status !== 409) return true;
     return !this.request.repeatable && hasProblem(answer, "not-possible", "other-cluster");

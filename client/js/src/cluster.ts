@@ -64,8 +64,8 @@ export interface SearchStatus {
   vectorRevision: number;
   documents: number;
   vectors: number;
-  /** Those of them that are not yet in the graph. Nodes up to 0.4.0 do not tell. */
-  vectorsWaiting?: number;
+  /** Those of them that are not yet in the graph. */
+  vectorsWaiting: number;
   pending: number;
   /** Values that the embedding endpoint refused. */
   failed: number;

@@ -21,7 +21,7 @@ export interface ClientVectors {
   metric?: "cosine" | "inner_product" | "l2";
 }
 
-/** If both are left out, a collection keeps what it has. Null: the cluster's model. Nodes up to 0.4.0 have neither. */
+/** If both are left out, a collection keeps what it has. Null: the cluster's model. */
 interface VectorSource {
   /** The name of a table in `[embedding.models]`. */
   model?: string | null;
@@ -77,16 +77,14 @@ export interface Collection extends Required<Omit<CollectionSettings, keyof Vect
 
 interface WireCollection {
   prefix: WireBytes;
-  rules?: { query: string; contains: boolean; pin: WireBytes[]; hide: WireBytes[] }[];
+  rules: { query: string; contains: boolean; pin: WireBytes[]; hide: WireBytes[] }[];
 }
 
 function collectionOf(shown: WireCollection): Collection {
-  const ofOlderNodes = { geo: [], html: [], htmlText: false, infix: [], boost: [], collation: null };
   return {
-    ...ofOlderNodes,
     ...(camelCased(shown) as Collection),
     prefix: bytesFromJson(shown.prefix),
-    rules: (shown.rules ?? []).map((rule) => ({
+    rules: shown.rules.map((rule) => ({
       ...rule,
       pin: rule.pin.map(bytesFromJson),
       hide: rule.hide.map(bytesFromJson),
@@ -103,20 +101,8 @@ function ruleInJson({ pin, hide, ...others }: Rule): object {
 }
 
 function settingsInJson(settings: Partial<CollectionSettings>): object {
-  const { prefix, geo, html, htmlText, infix, boost, rules, collation, ...others } = settings;
-  // Older nodes refuse these names, and have to accept what `get` has returned.
-  const ifAny = <T>(list: T[] | undefined) => (list?.length === 0 ? undefined : list);
-  return {
-    ...snakeCased(others),
-    prefix: prefix && boundInJson(prefix),
-    geo: ifAny(geo),
-    html: ifAny(html),
-    html_text: htmlText === false ? undefined : htmlText,
-    infix: ifAny(infix),
-    boost: ifAny(boost),
-    rules: ifAny(rules?.map(ruleInJson)),
-    collation: collation ?? undefined,
-  };
+  const { prefix, rules, ...others } = settings;
+  return { ...snakeCased(others), prefix: prefix && boundInJson(prefix), rules: rules?.map(ruleInJson) };
 }
 
 function pathOf(name: string, { dropVectors }: DropOptions = {}): string {

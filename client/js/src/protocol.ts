@@ -15,8 +15,6 @@ export interface Request {
   repeatable?: boolean;
   /** A write that takes no idempotency key, so that it is not sent again after a lost answer. */
   keyless?: boolean;
-  /** Its body has vectors in base64. */
-  packed?: boolean;
   /** Milliseconds that the node is asked to wait. */
   waits?: number;
   /** A long poll: silence for `waits` is no sign of a fault. */

@@ -19,7 +19,7 @@ import {
   type WireBytes,
   type WireValue,
 } from "./values.js";
-import { noteVectors, queryVectorInJson, type Vector, vectorFromJson, type WireVector } from "./vectors.js";
+import { queryVectorInJson, type Vector, vectorFromJson, type WireVector } from "./vectors.js";
 
 /** The longest time that a node waits for its index. */
 export const WAIT_MAX = 60_000;
@@ -303,7 +303,7 @@ export function searchRequest(target: string, body: object, freshness: Freshness
     vectors: waitVectors ? "wait" : undefined,
     timeout: durationText("timeout", waits),
   };
-  return { ...noteVectors(withJson("POST", target, { ...body, ...fresh })), waits };
+  return { ...withJson("POST", target, { ...body, ...fresh }), waits };
 }
 
 function highlightOf(shown: Highlight): Highlight {

@@ -25,7 +25,6 @@ import {
 import * as transactions from "./transactions.js";
 import type { Transport } from "./transport.js";
 import { type Int64, type Item, itemOf, type Key, keyInJson, type MediaType, type WireItem } from "./values.js";
-import { noteVectors } from "./vectors.js";
 import { changeWhere, type Where, type WhereResult } from "./where.js";
 
 /** A value as it is stored. */
@@ -157,9 +156,7 @@ export class Store {
     };
     const target = targetOf("/v1/bulk", keys.embedQuery(options.embed));
     const entries: Source<unknown> = isSource(items) ? items : Object.entries(items);
-    return writeAll(entries, options, shown, (list) =>
-      this.revisionOf(noteVectors(post(target, { items: list })), options),
-    );
+    return writeAll(entries, options, shown, (list) => this.revisionOf(post(target, { items: list }), options));
   }
 
   /** Deletes all at one revision, unless `batch` is given. Takes the items of a scan too. */

@@ -17,7 +17,7 @@ import {
   valueInJson,
   type WireItem,
 } from "./values.js";
-import { noteVectors, type Vectors, vectorsInJson } from "./vectors.js";
+import { type Vectors, vectorsInJson } from "./vectors.js";
 
 export interface Compare {
   key: Key;
@@ -129,7 +129,7 @@ export function txnRequest(txn: Txn, embed?: boolean): Request {
   const write = nested(txn)
     .flatMap(operationsOf)
     .some((one) => !("get" in one || "range" in one || "txn" in one));
-  return { ...noteVectors(request), write };
+  return { ...request, write };
 }
 
 /** The same, with a condition that never holds for each that is about a cluster that is gone. */

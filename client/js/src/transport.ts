@@ -42,7 +42,7 @@ export class Transport {
       const attempt = attempts.next(now());
       if (!attempt) throw attempts.failure();
       const address = settings.addresses[attempt.node] ?? "";
-      const answer = await this.send(address, attempts.sent, attempt, signal);
+      const answer = await this.send(address, request, attempt, signal);
       if (answer instanceof NoAnswer) {
         attempts.unanswered(address, answer, now());
       } else {

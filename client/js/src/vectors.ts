@@ -1,8 +1,6 @@
 // Vectors in requests and answers: lists of numbers, or the base64 of little-endian float32.
 
 import { InvalidRequest } from "./errors.js";
-import { parseJson, stringifyJson } from "./json.js";
-import { type Answer, errorOf, type Request } from "./protocol.js";
 import { base64Of, bytesFromJson } from "./values.js";
 
 export type Vector = ArrayLike<number>;
@@ -10,7 +8,7 @@ export type Vector = ArrayLike<number>;
 export type Vectors = Vector | readonly Vector[];
 export type WireVector = number[] | { base64: string };
 
-/** Fewer numbers gain nothing from base64, and every node reads a list. */
+/** Fewer numbers gain nothing from base64. */
 const PACKED_MIN = 16;
 
 function vectorInJson(vector: Vector, packedMin: number): WireVector {
@@ -44,27 +42,4 @@ export function vectorFromJson(shown: WireVector): Float32Array {
   if (Array.isArray(shown)) return Float32Array.from(shown, Number);
   const view = new DataView((bytesFromJson(shown) as Uint8Array).buffer);
   return new Float32Array(view.byteLength / 4).map((_, at) => view.getFloat32(4 * at, true));
-}
-
-/** For a search, a transaction or a bulk write. */
-export function noteVectors(request: Request): Request {
-  return { ...request, packed: (request.body as string).includes('"vector":{"base64":') };
-}
-
-/** As nodes up to 0.4.0 answer base64. */
-export function wantsLists(answer: Answer): boolean {
-  return answer.status === 400 && errorOf(answer).message.includes("array of numbers");
-}
-
-function unpacked(part: unknown, name?: string): unknown {
-  if (typeof part !== "object" || part === null || name === "value") return part;
-  if (Array.isArray(part)) return part.map((one) => unpacked(one));
-  // Nine digits tell all float32 apart.
-  if (name === "vector") return Array.from(vectorFromJson(part as WireVector), (one) => Number(one.toPrecision(9)));
-  return Object.fromEntries(Object.entries(part).map(([inner, member]) => [inner, unpacked(member, inner)]));
-}
-
-/** The same request for those nodes. */
-export function withLists(request: Request): Request {
-  return { ...request, body: stringifyJson(unpacked(parseJson(request.body as string))), packed: false };
 }

@@ -54,7 +54,7 @@ export async function changeWhere(transport: Transport, where: Where, patch?: st
     filter,
     patch: patch && new Verbatim(patch),
     dry_run: dryRun,
-    strict: strict === false ? undefined : strict, // A node of 0.5.0 does not know the name.
+    strict,
     timeout: durationText("timeout", time),
   };
   const sums: WhereResult = { matched: 0, changed: 0, conflicts: 0, skipped: 0, revision: 0 };

@@ -2,10 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { Client } from "troupe";
 import { createSearchClient } from "troupe/instantsearch";
 import { Cluster, LIMIT, waitUntil, WITH_MODEL } from "./support/cluster.mjs";
-import { forward, json, scripted } from "./support/server.mjs";
 
 const NOT_UTF8 = Uint8Array.of(114, 47, 255);
 const STORES = {
@@ -107,15 +105,6 @@ describe("options of searches", LIMIT, () => {
     await assert.rejects(db.collections.put("r", { rules: [{ query: "a", pin: "r/1" }] }), /pin must be an array/);
   });
 
-  it("sends older nodes no new settings", async (t) => {
-    const old = await scripted(t, json({ name: "s", prefix: "s/" }), json({ revision: 1 }));
-    const { collections } = new Client(old.address);
-    const shown = await collections.get("s");
-    assert.deepEqual([shown.geo, shown.rules, shown.collation], [[], [], null]);
-    await collections.put("s", shown);
-    assert.deepEqual(JSON.parse(old.requests[1].body), { name: "s", prefix: "s/" });
-  });
-
   it("orders InstantSearch's hits by distance", async () => {
     const aroundLatLng = "48.17, 11.58";
     const all = await instant({ aroundLatLng, aroundRadius: "all" });
@@ -175,7 +164,7 @@ describe("options of searches", LIMIT, () => {
     }
   });
 
-  it("ignores aroundLatLng with a warning for an index without points, and for an older node", async (t) => {
+  it("ignores aroundLatLng with a warning for an index without points", async () => {
     await db.set("plain/1", { name: "repair kit" });
     const warnings = [];
     const options = { onWarning: (message) => warnings.push(message) };
@@ -183,12 +172,8 @@ describe("options of searches", LIMIT, () => {
     const requests = ["s", "plain"].map((indexName) => ({ indexName, params }));
     assert.deepEqual((await createSearchClient(db, options).search(requests)).results.map(keys), [["s/2"], ["plain/1"]]);
     assert.match(String(warnings), /^aroundLatLng .* "plain" is no collection with points$/);
-    const refuse = json({ type: "urn:troupe:problem:bad-request", detail: 'searches[0]: "near" is not known here' }, 400);
-    const old = await scripted(t, refuse, forward(cluster.addresses[0]));
-    const { results } = await createSearchClient(new Client(old.address), options).search([requests[0]]);
-    assert.deepEqual([results[0].nbHits, warnings.length], [3, 2]);
     await createSearchClient(db, { ...options, geoField: "nope" }).search([requests[0]]);
-    assert.match(warnings[2], /"s" is no collection with points in "nope"$/);
+    assert.match(warnings[1], /"s" is no collection with points in "nope"$/);
   });
 
   it("boosts, pins and sorts for InstantSearch", async () => {
@@ -219,15 +204,6 @@ describe("options of searches", LIMIT, () => {
     await db.bulkSet({ "tags/1": frequent, "tags/2": frequent, "tags/3": { tag: "very rare" } });
     const [rare] = await facetHits({ facetName: "tag", facetQuery: "ra ver" }, db, "tags");
     assert.equal(rare.highlighted, "<mark>ver</mark>y <mark>ra</mark>re");
-  });
-
-  it("searches the values of a facet itself if the node is older", async (t) => {
-    const detail = 'searches[0]: facets[0]: "query" is not known here';
-    const refuse = json({ type: "urn:troupe:problem:bad-request", detail }, 400);
-    const old = await scripted(t, refuse, forward(cluster.addresses[0]));
-    const found = await facetHits({ facetName: "city", facetQuery: "bos" }, new Client(old.address));
-    assert.deepEqual(found, [{ value: "den Bosch", count: 1, highlighted: "den <mark>Bos</mark>ch" }]);
-    assert.deepEqual(JSON.parse(old.requests[1].body).searches[0].facets, [{ field: "city", limit: 1000 }]);
   });
 
   it("gives InstantSearch as many hits as a facet has counted, with and without partial matches", async () => {

@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Client, Conflict, OutcomeUnknown } from "troupe";
+import { Client, Conflict } from "troupe";
 import { Cluster, LIMIT } from "./support/cluster.mjs";
-import { drop, json, problem, scripted } from "./support/server.mjs";
+import { json, scripted } from "./support/server.mjs";
 
 const filled = (number) => new Float32Array(16).fill(number);
 const PACKED = { base64: Buffer.from(filled(0.5).buffer).toString("base64") };
-const onlyLists = json({ detail: 'items[0]: "vector" must be an array of numbers, or "keep"' }, 400);
-const written = json({ revision: 7 });
 
 describe("vectors", LIMIT, () => {
   it("are stored, found and dropped", async (t) => {
@@ -35,28 +33,12 @@ describe("vectors", LIMIT, () => {
     await db.collections.delete("v", { dropVectors: true });
   });
 
-  it("reach an older node as lists, with the same idempotency key and values", async (t) => {
-    const old = await scripted(t, drop, onlyLists, written, json({ hits: [], total: 0, text_fallback: true }));
-    const db = new Client(old.address);
-    const value = { vector: PACKED };
-    await db.bulkSet([["a", value, filled(0.5)]]);
-    assert.equal((await db.search("", { vector: filled(1) })).textFallback, true);
-    const [first, , third, search] = old.requests.map(({ body }) => JSON.parse(body));
-    assert.deepEqual(first.items, [{ key: "a", value, vector: PACKED }]);
-    assert.deepEqual(third.items, [{ key: "a", value, vector: [...filled(0.5)] }]);
-    assert.deepEqual(search.vector, [...filled(1)]);
-    assert.equal(old.requests[0].headers["idempotency-key"], old.requests[2].headers["idempotency-key"]);
-  });
-
-  it("are sent as base64 again if a lost write has taken the idempotency key", async (t) => {
-    const newer = await scripted(t, drop, written);
-    const old = await scripted(t, onlyLists, problem(422, "idempotency-conflict"));
-    assert.equal(await new Client([newer.address, old.address]).bulkSet([["a", 1, filled(1)]]), 7);
-    assert.deepEqual(newer.requests[1].body, newer.requests[0].body);
-  });
-
-  it("leave a lost write in doubt if an older node refuses them", async (t) => {
-    const mixed = await scripted(t, drop, problem(400, "bad-body"));
-    await assert.rejects(new Client(mixed.address).bulkSet([["a", 1, [[1], [2]]]]), OutcomeUnknown);
+  it("are sent as base64", async (t) => {
+    const node = await scripted(t, json({ revision: 7 }), json({ hits: [], total: 0, text_fallback: true }));
+    const db = new Client(node.address);
+    await db.bulkSet([["a", 1, filled(0.5)]]);
+    assert.equal((await db.search("", { vector: filled(0.5) })).textFallback, true);
+    const [bulk, search] = node.requests.map(({ body }) => JSON.parse(body));
+    assert.deepEqual([bulk.items[0].vector, search.vector], [PACKED, PACKED]);
   });
 });

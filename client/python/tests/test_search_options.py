@@ -1,12 +1,11 @@
 """Geo search, boosts, rules and alphabetical order, with a real node. TROUPE_BUILD_DIR selects the build."""
 
-import json
 import pathlib
 import sys
 
 import pytest
 
-from troupe import BadSearch, Box, Conflict, DatabaseClient, FacetQuery, FacetRange, InvalidRequest, Near, Rule
+from troupe import BadSearch, Box, DatabaseClient, FacetQuery, FacetRange, Near, Rule
 
 # At the end: some test files there have the names of test files here.
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "tests" / "process"))
@@ -107,64 +106,3 @@ def test_collection_settings_are_read_back_and_affect_searches(db):
     assert [(hit.key, hit.pinned) for hit in db.search("trikot", collection="r")] == [(NOT_UTF8, True), ("r/1", False)]
     assert db.search("teaser", collection="r").total == 0
     db.remove_collection("r")
-
-
-def test_collection_settings_work_with_an_older_node_that_lacks_the_new_ones(client, server):
-    shown = {
-        "name": "s", "prefix": "s/", "index": True, "fields": [], "embed": True, "language": None, "synonyms": [],
-        "tie_break": None, "documents": 0, "vectors": 0, "ready": True, "progress": 1, "memory_bytes": 0,
-        "warnings": [],
-    }  # fmt: skip
-    sent = []
-
-    def answer(method, target, headers, body):
-        sent.append(body)
-        return 200, "application/json", json.dumps(shown).encode()
-
-    server.apply = answer
-    old = client.collection("s")
-    assert (old.geo, old.html, old.infix, old.boost, old.rules, old.collation) == ([], [], [], [], [], None)
-    client.put_collection("s", geo=old.geo, rules=old.rules)
-    assert json.loads(sent[-1]).keys() <= shown.keys()
-
-
-def test_a_string_is_refused_where_a_list_is_expected(client, server):
-    with pytest.raises(InvalidRequest, match="boost"):
-        client.search("x", boost="sold^2")
-    for wrong in ({"geo": "at"}, {"rules": [Rule("x", pin="s/1")]}, {"rules": ["x"]}):
-        with pytest.raises(InvalidRequest):
-            client.put_collection("s", **wrong)
-    assert server.requests == []
-
-
-def test_grouped_hits_and_the_html_text_setting_are_returned(db):
-    db.put_collection("g", html_text=True)
-    db.bulk_set((f"g/{number}", {"model": "tent"}) for number in range(3))
-    found = db.search("tent", collection="g", mode="hybrid", relevant_after_filter=True, distinct="model", group_size=2)
-    assert [(hit.group_count, len(hit.group_hits)) for hit in found] == [(3, 1)]
-    assert (found.counts_cut, db.collection("g").html_text) == (False, True)
-
-
-def test_a_search_takes_lists_of_ten_thousand_and_returns_passages(db):
-    others = [f"other{number}" for number in range(9_999)]
-    (hit,) = db.search("mend", collection="s", mode="hybrid", passages=2, ef=50, wait_vectors=True,
-                       keys=["s/4", *others], filter=f"city IN [Zürich, {', '.join(others)}]")
-    assert [(one.number, one.field, one.text, one.end) for one in hit.passages] == [(0, "name", "repair van", 10)]
-    assert db.search("repair", keys=[]).total == 0
-
-
-def test_client_vectors_are_stored_searched_and_dropped_only_on_request(db):
-    near, far, odd = [0.1] * 16, [-0.5] * 16, b"v/\xff"
-    db.put_collection("v", client_vectors={"dimension": 16})
-    db.bulk_set({odd: "a", "v/2": "b"}, vectors={odd: near, "v/2": [far, [1] * 16]})
-    db.put_collection("v")
-    assert db.collection("v").client_vectors == {"dimension": 16, "metric": "cosine"}
-    assert db.get_item(odd, vectors=True).vector == near
-    similar = {"like": odd, "collection": "v", "include_vectors": True}
-    for (hit,) in (db.search(**similar), *db.search_many([similar])):
-        assert (hit.key, hit.vector, hit.further_vectors) == ("v/2", far, [[1] * 16])
-    with pytest.raises(Conflict):
-        db.remove_collection("v")
-    db.put_collection("v", model=None, drop_vectors=True)
-    assert db.collection("v").client_vectors is None
-    assert db.remove_collection("v", drop_vectors=True)

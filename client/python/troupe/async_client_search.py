@@ -115,7 +115,7 @@ class AsyncSearchMethods(AsyncClientBase):
             optional_stop_words=optional_stop_words or None,
         )  # fmt: skip
         request = protocol.post("/v1/search", body, write=False, waits=wait)
-        answer = await self._transport.call(request.noting_vectors())
+        answer = await self._transport.call(request)
         return search.result_of(protocol.json_in(answer))
 
     async def search_pages(
@@ -133,7 +133,7 @@ class AsyncSearchMethods(AsyncClientBase):
         # Only one node knows the cursor, and other calls may turn the client to another.
         memory = Memory(preferred=self._transport.memory.preferred)
         while True:
-            request = protocol.post("/v1/search", body, write=False, waits=wait).noting_vectors()
+            request = protocol.post("/v1/search", body, write=False, waits=wait)
             page = search.result_of(protocol.json_in(await self._transport.call(request, memory)))
             yield page
             if page.cursor is None:
@@ -161,7 +161,7 @@ class AsyncSearchMethods(AsyncClientBase):
             wait, searches=bodies, consistency=consistency, min_revision=min_revision, wait_vectors=wait_vectors
         )
         request = protocol.post("/v1/searches", body, write=False, waits=wait)
-        answer = await self._transport.call(request.noting_vectors())
+        answer = await self._transport.call(request)
         return search.results_of(protocol.json_in(answer))
 
     async def delete_where(
@@ -180,7 +180,7 @@ class AsyncSearchMethods(AsyncClientBase):
         With ``strict`` it also refuses to match words, and skips values that are no JSON objects.
         """
         return await self._change_where(
-            "/v1/search/delete", strict, filter=filter, collection=collection, prefix=prefix, dry_run=dry_run
+            "/v1/search/delete", strict=strict, filter=filter, collection=collection, prefix=prefix, dry_run=dry_run
         )
 
     async def patch_where(
@@ -196,12 +196,11 @@ class AsyncSearchMethods(AsyncClientBase):
         """As ``delete_where``, but applies a JSON Merge Patch to each value, as ``patch`` does."""
         patch = decode(*encode(protocol.merge_patch(patch)))  # as ``patch`` would send it
         return await self._change_where(
-            "/v1/search/patch", strict,
+            "/v1/search/patch", strict=strict,
             filter=filter, patch=patch, collection=collection, prefix=prefix, dry_run=dry_run,
         )
 
-    async def _change_where(self, target: str, strict: bool, **members: Any) -> WhereResult:
-        members["strict"] = strict or None  # A node of 0.5.0 does not know the name.
+    async def _change_where(self, target: str, **members: Any) -> WhereResult:
         sums, cursor = WhereResult(), None
         try:
             while True:

@@ -34,7 +34,7 @@ class AsyncLease:
 
     @property
     def cluster_id(self) -> Optional[str]:
-        """The cluster in which ``id`` means this lease. None with nodes of version 0.2.0."""
+        """The cluster in which ``id`` means this lease. None if a proxy drops the id."""
         return self._held().hold.cluster
 
     @property

@@ -71,7 +71,7 @@ class AsyncLock:
 
     @property
     def cluster_id(self) -> Optional[str]:
-        """The cluster that gave the lock. None with nodes of version 0.2.0."""
+        """The cluster that gave the lock. None if a proxy drops the id."""
         return self._held().grant.hold.cluster
 
     @property

@@ -272,7 +272,7 @@ class AsyncTransport:
                 raise attempts.failure()
             node = self._own().nodes[attempt.node]
             try:
-                answer = await node.send(attempts.sent, attempt)
+                answer = await node.send(request, attempt)
             except NotSent as error:
                 attempts.not_sent(node.address, error, error.hopeless)
             except Lost as error:

@@ -61,10 +61,6 @@ class Collection:
     client_vectors: Optional[Dict[str, Any]] = None  #: "dimension" and "metric"
 
 
-# Older nodes neither show nor accept these.
-_LATER_SETTINGS = ("geo", "html", "infix", "boost", "rules", "collation", "html_text", "model", "client_vectors")
-
-
 def put(
     name: str,
     prefix: Optional[Key],
@@ -101,7 +97,6 @@ def put(
         "collation": collation,
         "html_text": html_text,
     }
-    body = {setting: value for setting, value in body.items() if value or setting not in _LATER_SETTINGS}
     if model is not Keep.KEEP:
         body["model"] = model
     if client_vectors is not Keep.KEEP:
@@ -140,9 +135,9 @@ def _found_in(answer: Answer) -> Optional[Dict[str, Any]]:
 
 def _collection(shown: Dict[str, Any]) -> Collection:
     names = [member.name for member in dataclasses.fields(Collection)]
-    members = {name: field(shown, name) for name in names if name in shown or name not in _LATER_SETTINGS}
+    members = {name: field(shown, name) for name in names}
     members["prefix"] = key_from_json(members["prefix"])
-    members["rules"] = [_rule_from_json(rule) for rule in members.get("rules", ())]
+    members["rules"] = [_rule_from_json(rule) for rule in members["rules"]]
     return Collection(**members)
 
 

@@ -22,7 +22,7 @@ class Answer:
 
     @property
     def cluster(self) -> Optional[str]:
-        """The id of the cluster that answered. None from a proxy, a node of version 0.2.0, or one that has no cluster yet."""
+        """The id of the cluster that answered. None from a proxy, or a node that has no cluster yet."""
         shown = self.headers.get("troupe-cluster-id", "")
         return shown if _CLUSTER_ID.fullmatch(shown) else None
 

@@ -3,7 +3,7 @@
 A record is a head in JSON, a zero byte, and the serialiser's output. The head is the serialiser's kind, followed by a
 few labels. Most of a state stays the same from one step to the next, so large values are not kept in the record. They
 are cut into chunks, which are named by their hashes and stored once for a thread. The head of such a record begins
-with ``_HAS_CHUNKS`` and a table of its large values. The saver of 0.5.0 takes that mark for a kind, and fails.
+with ``_HAS_CHUNKS`` and a table of its large values.
 """
 
 from __future__ import annotations

@@ -89,9 +89,9 @@ class TroupeSaver(BaseCheckpointSaver[int]):
         values = checkpoint.get("channel_values") or {}
         large = _large({name: self.serde.dumps_typed(value) for name, value in values.items()})
 
-        def step_of(is_chunked: bool, base: Record | None) -> Step:
+        def step_of(base: Record | None) -> Step:
             step, table = Step(), {}
-            for name, (kind, data) in large.items() if is_chunked else ():
+            for name, (kind, data) in large.items():
                 version = checkpoint.get("channel_versions", {}).get(name)
                 former = base.large.get(name) if base else None
                 # An encrypted value has other bytes each time, so only its version shows that it has not changed.
@@ -116,13 +116,13 @@ class TroupeSaver(BaseCheckpointSaver[int]):
         dumped = {number: self.serde.dumps_typed(value) for number, (_, value) in numbered.items()}
         large = _large(dumped)
 
-        def step_of(is_chunked: bool, _: Record | None) -> Step:
+        def step_of(_: Record | None) -> Step:
             step = Step()
             for number, (kind, data) in dumped.items():
                 key = self._threads.key(thread, "writes", namespace, get_checkpoint_id(config), task_id, number)
                 channel = numbered[number][0]
                 record = step.records[key] = Record(kind, data, [task_path, task_id, number, channel])
-                if is_chunked and number in large:
+                if number in large:
                     record.data, record.large = b"", {channel: Large(kind, None, cut(data, step.chunks))}
                 # Errors and interrupts, whose numbers are negative, are replaced. Of a result the first one counts.
                 if number >= 0:
@@ -199,7 +199,7 @@ class TroupeSaver(BaseCheckpointSaver[int]):
                 return True
         return False
 
-    def _write(self, config: RunnableConfig, step_of: Callable[[bool, Record | None], Step], is_large: bool) -> None:
+    def _write(self, config: RunnableConfig, step_of: Callable[[Record | None], Step], is_large: bool) -> None:
         (thread, namespace), name = _place(config), get_checkpoint_id(config)
         base_key = self._threads.key(thread, "checkpoints", namespace, name) if is_large and name else None
         self._threads.write(thread, step_of, base_key)

@@ -3,7 +3,7 @@
     THREAD/checkpoints/NAMESPACE/ID          the record of a state
     THREAD/writes/NAMESPACE/ID/TASK/NUMBER   the record of a result of a task that began at this checkpoint
     THREAD/chunks/HASH                       a part of the large values of those records
-    THREAD/chunked                           says that records may have chunks; a thread that 0.5.0 began lacks it
+    THREAD/chunked                           a mark, which shows whether the thread was deleted or got another TTL
     THREAD/ttl                               the TTL, if there is one; all keys of the thread have this key's lease
 
 A record and its new chunks are written in one transaction. A write leaves out only the chunks of one earlier
@@ -42,7 +42,6 @@ class _Settings:
     """What a write has to know of its thread. Each write checks that it is still so."""
 
     is_marked: bool  #: it has the key "chunked"
-    is_chunked: bool  #: it has that key, or is new and gets it
     ttl: str | None
     lease: int | None
     ttl_revision: int
@@ -61,8 +60,8 @@ class Threads:
     def parts(self, key: Key) -> list[str]:
         return parts_of(key_text(key), self._prefix)
 
-    def write(self, thread: str, step_of: Callable[[bool, Record | None], Step], base_key: str | None) -> None:
-        """Writes ``step_of(may have chunks, base)``. The chunks of the checkpoint at ``base_key`` are left out."""
+    def write(self, thread: str, step_of: Callable[[Record | None], Step], base_key: str | None) -> None:
+        """Writes ``step_of(base)``. The chunks of the checkpoint at ``base_key`` are left out."""
         settings, base = None if base_key else self._remembered.get(thread), None
         while True:  # once more only if the thread has expired, or another write has changed its settings or the base
             if settings is None:
@@ -83,7 +82,7 @@ class Threads:
         read = self._db.txn(
             [Compare(mark_key, "exists", "==", True)],
             [Get(ttl_key), Get(mark_key), *([Get(base_key)] if base_key else [])],
-            [Get(ttl_key), Range(self.key(thread, ""), limit=1, keys_only=True)],
+            [Get(ttl_key)],
         )
         ttl, remembered = read.results[0], self._remembered.get(thread)
         lease = None
@@ -93,7 +92,6 @@ class Threads:
             lease = ttl.lease
         settings = _Settings(
             is_marked=read.succeeded,
-            is_chunked=read.succeeded or not read.results[1].items,
             ttl=ttl.value.decode() if ttl else None,
             lease=lease,
             ttl_revision=ttl.mod_revision if ttl else 0,
@@ -103,7 +101,7 @@ class Threads:
         return settings, base if base and base.mod_revision >= read.results[1].mod_revision else None
 
     def _try_write(
-        self, thread: str, step_of: Callable[[bool, Record | None], Step], settings: _Settings, base: Item | None
+        self, thread: str, step_of: Callable[[Record | None], Step], settings: _Settings, base: Item | None
     ) -> bool:
         """Writes with the thread's lease. If the thread had another TTL, all its keys get this one."""
         ttl_key, mark_key = self.key(thread, "ttl"), self.key(thread, "chunked")
@@ -113,7 +111,7 @@ class Threads:
             *([Compare(base.key, "mod_revision", "==", base.mod_revision)] if base else []),
         ]
         record = Record.of(base.value) if base else None
-        step = step_of(settings.is_chunked, record)
+        step = step_of(record)
         lease = settings.lease
         operations: list[Operation] = []
         moves = settings.ttl != self._ttl or bool(self._ttl and (not lease or self._db.renew_leases([lease])))
@@ -121,7 +119,7 @@ class Threads:
             lease = self._db.grant_lease(self._ttl) if self._ttl else None
             operations += [Touch(one, lease=lease) for one in self._db.scan(self.key(thread, ""), keys_only=True)]
             operations.append(Put(ttl_key, self._ttl.encode(), lease=lease) if self._ttl else Delete(ttl_key))
-        if settings.is_chunked and (moves or not settings.is_marked):
+        if moves or not settings.is_marked:
             operations.append(Put(mark_key, b"\0", lease=lease))
         for name in step.chunks.keys() - (record.hashes() if record else set()):
             operations.append(Put(self.key(thread, "chunks", name), stored_chunk(step.chunks[name]), lease=lease))
@@ -135,10 +133,8 @@ class Threads:
             return False
         if len(self._remembered) >= _REMEMBERED_THREADS_MAX:
             self._remembered.clear()
-        # Without the key "chunked", nothing would show that the thread has been deleted and begun anew.
-        if settings.is_chunked:
-            revision = settings.ttl_revision if not moves else written.revision if self._ttl else 0
-            self._remembered[thread] = _Settings(True, True, self._ttl, lease, revision)
+        revision = settings.ttl_revision if not moves else written.revision if self._ttl else 0
+        self._remembered[thread] = _Settings(True, self._ttl, lease, revision)
         return True
 
     def checkpoint(self, thread: str, namespace: str, name: str | None) -> tuple[Item, list[Record]] | None:

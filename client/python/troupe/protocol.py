@@ -204,7 +204,7 @@ class Bulk:
 
     def request(self) -> Request:
         body = b'{"%s":[%s]}' % (self._name, b",".join(self._pending))
-        return Request("POST", self._target, body, {"Content-Type": JSON}, write=True).noting_vectors()
+        return Request("POST", self._target, body, {"Content-Type": JSON}, write=True)
 
     def written(self, answer: Answer) -> None:
         self.revision = written_revision(answer)

@@ -12,7 +12,6 @@ from typing import Dict, Mapping, Optional, Set
 from .errors import OutcomeUnknown, TroupeError, Unavailable, error_from_answer
 from .http1 import Answer
 from .settings import Address, Settings
-from .vectors import has_packed, wants_lists, with_lists
 
 # Seconds to pause before trying all nodes again: the limit for a node's Retry-After, and the default without it.
 _PAUSE_MAX = 1.0
@@ -25,8 +24,6 @@ SILENCE = 0.3
 _WRITE_MIN = 0.1
 # Seconds without idempotency keys after the cluster has refused one for lack of space.
 _KEYLESS = 10.0
-# Seconds for which vectors are sent as lists after a node has refused base64.
-_LISTS = 60.0
 
 # SystemRandom has no state that a child process could inherit, so the processes of one server do not pause
 # equally long.
@@ -47,14 +44,6 @@ class Request:
     waits: float = 0  #: seconds that the node has been asked to wait; the client waits a little longer for the node's own error
     quiet: bool = False  #: the node is expected to answer nothing for that time
     keyless: bool = False  #: a write that takes no idempotency key, so that it is not sent again after a lost answer
-    packed: bool = False  #: its body has vectors in base64
-
-    def noting_vectors(self) -> Request:
-        """For a search, a transaction or a bulk write."""
-        return replace(self, packed=True) if has_packed(self.body or b"") else self
-
-    def unpacked(self) -> Request:
-        return replace(self, body=with_lists(self.body or b""), packed=False)
 
     def only_in(self, cluster: Optional[str]) -> Request:
         """The same request, which the nodes of any other cluster refuse. None: of any cluster."""
@@ -69,7 +58,6 @@ class Memory:
     keyless_until: float = 0.0
     reached: bool = False  # a node has answered, if only with a refusal: the addresses are right
     cluster: Optional[str] = None  # the id in the last answer that had one
-    lists_until: float = 0.0
 
     def heard(self, answer: Answer) -> None:
         self.reached = self.reached or answer.status < 500 or error_from_answer(answer).problem is not None
@@ -104,8 +92,6 @@ class Attempts:
 
     def __init__(self, request: Request, settings: Settings, memory: Memory, now: float, within: Optional[float] = None):
         self._request = request
-        #: The request as the next attempt has it.
-        self.sent = request.unpacked() if request.packed and now < memory.lists_until else request
         self._memory = memory
         self._nodes = len(settings.addresses)
         self._first = memory.preferred
@@ -178,8 +164,6 @@ class Attempts:
     def answered(self, answer: Answer, now: float) -> bool:
         """Whether this is the answer to the call. If not, go on with next()."""
         self._memory.heard(answer)
-        if self._changes_vectors(answer, now):
-            return False
         if answer.status not in (502, 503, 504):
             self._memory.preferred = (self._first + self._tried) % self._nodes
             if self._in_doubt and self._concerns_one_attempt(answer):
@@ -219,27 +203,12 @@ class Attempts:
         self._tried += 1
         self._pause = _PAUSE_DEFAULT
 
-    def _changes_vectors(self, answer: Answer, now: float) -> bool:
-        """Whether to go on with the other form of the vectors. Both have one idempotency key: only one is applied."""
-        if self.sent.packed and wants_lists(answer):
-            self._memory.lists_until = now + _LISTS
-            self.sent, self._pause = self._request.unpacked(), 0.0
-            return True
-        if self.sent is self._request or answer.status != 422:
-            return False
-        # The key belongs to the attempt in base64, whose result only a newer node can repeat.
-        self.sent, self._pause, self._in_doubt = self._request, _PAUSE_MAX, True
-        self._tried += 1
-        return True
-
     def _concerns_one_attempt(self, answer: Answer) -> bool:
         """Whether the answer leaves open what became of an earlier attempt whose answer was lost.
 
         Results and failed conditions are remembered under the idempotency key, and an invalid request was invalid before.
         Other refusals depend on the node or the proxy: full memory, a feature level that it has not reached, a token.
         """
-        if self._request.packed and answer.status in (400, 413):
-            return True  # a newer node may have accepted these vectors
         if answer.status < 300 or answer.status in (400, 412, 413, 414, 415, 422):
             return False
         if answer.status == 409:

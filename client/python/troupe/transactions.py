@@ -159,7 +159,7 @@ def request_of(txn: Txn, embed: bool = False) -> Request:
     body = _body(txn)
     # Without an idempotency key, a transaction that only reads takes no log entry.
     writes = any(not isinstance(one, (Compare, Get, Range)) for one in parts_of(txn))
-    return post("/v1/txn" + embed_query(embed), body, write=writes).noting_vectors()
+    return post("/v1/txn" + embed_query(embed), body, write=writes)
 
 
 def parts_of(txn: Txn) -> Iterator[Any]:
@@ -188,7 +188,6 @@ def _body(txn: Txn) -> Dict[str, Any]:
 
 
 def _flags(one: Operation, *names: str) -> Dict[str, bool]:
-    """Only those that are set, because older nodes refuse members that they do not know."""
     return {name: True for name in names if getattr(one, name)}
 
 

@@ -255,7 +255,7 @@ class Transport:
                 raise attempts.failure()
             node = self._nodes()[attempt.node]
             try:
-                answer = node.send(attempts.sent, attempt)
+                answer = node.send(request, attempt)
             except NotSent as error:
                 attempts.not_sent(node.address, error, error.hopeless)
             except Lost as error:

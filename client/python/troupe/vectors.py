@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import base64
-import json
 import math
 import struct
 from typing import Any, Dict, Iterable, List, Union
 
-from .errors import InvalidRequest, error_from_answer
-from .http1 import Answer
+from .errors import InvalidRequest
 
 #: Also an array of NumPy.
 Vector = Iterable[float]
 #: Of a value: one, or up to 64, of which the nearest counts.
 Vectors = Union[Vector, Iterable[Vector]]
 
-# Fewer numbers gain nothing from base64, and every node reads a list.
+# Fewer numbers gain nothing from base64.
 _PACKED_MIN = 16
 
 
@@ -48,20 +46,6 @@ def vector_from_json(shown: Any) -> List[float]:
     return list(struct.unpack(f"<{len(packed) // 4}f", packed))
 
 
-def has_packed(body: bytes) -> bool:
-    return b'"vector":{"base64":' in body
-
-
-def wants_lists(answer: Answer) -> bool:
-    """As nodes up to 0.4.0 answer base64."""
-    return answer.status == 400 and "array of numbers" in str(error_from_answer(answer))
-
-
-def with_lists(body: bytes) -> bytes:
-    """The same body for those nodes."""
-    return json.dumps(_unpacked(json.loads(body)), ensure_ascii=False, separators=(",", ":")).encode()
-
-
 def _plain(given: Any) -> Any:
     """An array converts itself, whatever its type, byte order and strides."""
     return given.tolist() if hasattr(given, "tolist") else given
@@ -72,13 +56,3 @@ def _packed(numbers: List[float]) -> Any:
         return {"base64": base64.b64encode(struct.pack(f"<{len(numbers)}f", *numbers)).decode("ascii")}
     except OverflowError:
         return numbers  # the node names the cause
-
-
-def _unpacked(part: Any, name: str = "") -> Any:
-    if name == "value" or not isinstance(part, (list, dict)):
-        return part
-    if isinstance(part, list):
-        return [_unpacked(one) for one in part]
-    if name == "vector":
-        return [float(f"{number:.9g}") for number in vector_from_json(part)]  # nine digits tell all float32 apart
-    return {inner: _unpacked(member, inner) for inner, member in part.items()}

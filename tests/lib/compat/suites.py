@@ -94,6 +94,8 @@ class Run:
         self.variables = {"TROUPE_BUILD_DIR": str(folder / "build"), "PYTHONPATH": str(folder / "client/python")}
         if suite.with_npm == JAVASCRIPT:
             self.runner, command = ["node", "--test"], ["sh", "-c", NODE_TEST, "sh"]
+            for test in self.left_out:
+                self._skip_in_javascript(*test.split("::"))
         else:
             self.runner = [sys.executable, "-B", "-m", "pytest"]
             command = [*self.runner, "-q", "--tb=short", "-rfEs", "-p", "no:cacheprovider", "--junitxml=results.xml",
@@ -142,6 +144,14 @@ class Run:
                         ignore=shutil.ignore_patterns("tests", "README.md", "dist", "node_modules"))
         package = json.loads((client / "package.json").read_text())
         (client / "package.json").write_text(json.dumps({**package, "version": version}))
+
+    def _skip_in_javascript(self, file, name):
+        """Node.js has an option for this only from version 22 on."""
+        path = self.folder / self.suite.folder / file
+        text = path.read_text()
+        if f'it("{name}"' not in text:
+            raise ValueError(f"{file} has no test {name!r}")
+        path.write_text(text.replace(f'it("{name}"', f'it.skip("{name}"'))
 
     def over(self):
         return self.process.poll() is not None or time.monotonic() - self.started > LIMIT_SECONDS

@@ -234,12 +234,13 @@ def test_a_checkpoint_that_is_written_during_pruning_keeps_its_chunks(
         assert savers["put"].get(thread("t"))["channel_values"]["v"] in (noise(1, 9000), noise(2, 9000))
 
 
-def test_a_thread_in_the_format_of_0_5_0_is_not_chunked(db: DatabaseClient, name: str, saver: TroupeSaver) -> None:
+def test_a_thread_in_the_format_of_0_5_0_goes_on(db: DatabaseClient, name: str, saver: TroupeSaver) -> None:
     graph = graph_of(saver)
     graph.invoke(["small"], thread("t"))
     db.delete(f"{name}/t/chunked")  # This is now a thread as 0.5.0 writes it.
     assert graph.invoke([noise(1, 50_000)], thread("t")) == ["small", noise(1, 50_000)]
-    assert db.count(f"{name}/t/chunk") == 0
+    assert db.count(f"{name}/t/chunks/") > 0
+    assert graph.get_state(thread("t")).values == ["small", noise(1, 50_000)]
 
 
 def test_the_history_of_deltas_follows_the_parents_in_few_requests(db: DatabaseClient, saver: TroupeSaver) -> None:

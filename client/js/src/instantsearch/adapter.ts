@@ -13,10 +13,9 @@ import type { Warn } from "./warnings.js";
 /** In one request to a node. */
 const SEARCHES_MAX = 32;
 
-/** The number of the search whose place was refused, because its index has no points or the node is older. */
+/** The number of the search whose place was refused, because its index has no points. */
 function searchWithoutPoints(error: unknown): number | undefined {
-  if (!(error instanceof InvalidRequest) || !/in its setting geo|"(near|box)" is not known/.test(error.message))
-    return undefined;
+  if (!(error instanceof InvalidRequest) || !error.message.includes("in its setting geo")) return undefined;
   return Number(/searches\[(\d+)\]/.exec(`${error instanceof BadSearch ? error.part : ""} ${error.message}`)?.[1] ?? 0);
 }
 
@@ -71,23 +70,19 @@ export class Adapter {
   private async find<T>(
     requests: readonly Asked[],
     facets: readonly string[],
-    searchesFacets = true,
   ): Promise<(InstantSearchResult<T> | FacetSearchResult)[]> {
-    const searches = searchesOf(requests, { options: this.options, warn: this.warn, facets }, searchesFacets);
+    const searches = searchesOf(requests, { options: this.options, warn: this.warn, facets });
     let all: SearchResult[];
     try {
       all = await this.db.searchMany(searches, this.freshness);
     } catch (error) {
-      // Nodes of release 0.3.0 do not know the query of a facet, but list its most frequent values.
-      if (searchesFacets && error instanceof InvalidRequest && /facets.*"query"/.test(error.message))
-        return this.find(requests, facets, false);
       const refused = requests[searchWithoutPoints(error) ?? -1];
       if (!refused || !hasPlace(refused.params)) throw error;
       const { geoField } = optionsOf(refused.indexName, this.options);
       const points = geoField === undefined ? "points" : `points in "${geoField}"`;
       this.warn(`aroundLatLng and insideBoundingBox are ignored: "${refused.indexName}" is no collection with ${points}`);
       const changed = requests.map((one) => (one === refused ? { ...one, params: withoutPlace(one.params) } : one));
-      return this.find(changed, facets, searchesFacets);
+      return this.find(changed, facets);
     }
     const results = [];
     for (const [at, asked] of requests.entries()) {
@@ -97,7 +92,7 @@ export class Adapter {
       const { geoField } = optionsOf(asked.indexName, this.options);
       results.push(
         asked.forFacet
-          ? facetResultOf(asked, found, searchesFacets)
+          ? facetResultOf(asked, found)
           : resultOf<T>(asked, await this.filled(asked, search, found), geoField),
       );
     }

@@ -121,12 +121,12 @@ function searchOf({ indexName, params }: Asked, { options, warn, facets }: Conte
   };
 }
 
-/** For the values of one facet, with the `limit` of the page that shows it. An empty `query` lists all. */
-function facetSearchOf(asked: Asked, context: Context, query: string): Search {
+/** For the values of one facet, with the `limit` of the page that shows it. */
+function facetSearchOf(asked: Asked, context: Context): Search {
   const field = asked.params.facetName;
   return {
     ...searchOf(asked, context),
-    facets: field === undefined ? [] : [{ field, limit: FACET_VALUES_MAX, query: query || undefined }],
+    facets: field === undefined ? [] : [{ field, limit: FACET_VALUES_MAX, query: facetQueryOf(asked) || undefined }],
     offset: 0,
     values: false,
     highlights: false,
@@ -138,13 +138,11 @@ export const facetQueryOf = ({ params }: Asked): string => params.facetQuery?.tr
 /**
  * With `fill: undefined`, whether partial matches count depends on the `limit`. So a request for counts takes that of
  * the request for hits, which InstantSearch sends before it.
- *
- * @param searchesFacets whether the node knows the query of a facet
  */
-export function searchesOf(requests: readonly Asked[], context: Context, searchesFacets: boolean): Search[] {
+export function searchesOf(requests: readonly Asked[], context: Context): Search[] {
   const limits = new Map<string, number | undefined>();
   return requests.map((asked) => {
-    if (asked.forFacet) return facetSearchOf(asked, context, searchesFacets ? facetQueryOf(asked) : "");
+    if (asked.forFacet) return facetSearchOf(asked, context);
     const search = searchOf(asked, context);
     const subject = JSON.stringify([asked.indexName, search.q]);
     if (pageOf(asked.params).hitsPerPage !== 0) limits.set(subject, search.limit);

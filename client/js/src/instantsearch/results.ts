@@ -75,14 +75,12 @@ export function resultOf<T>(
   };
 }
 
-/** @param searched whether the node has left out the values that do not match */
-export function facetResultOf(request: Asked, found: SearchResult, searched: boolean): FacetSearchResult {
+export function facetResultOf(request: Asked, found: SearchResult): FacetSearchResult {
   const { params } = request;
   const typed = facetQueryOf(request);
   const values = Object.values(found.facets)[0] ?? [];
   return {
     facetHits: [...countsOf(values)]
-      .filter(([value]) => searched || value.toLowerCase().includes(typed.toLowerCase()))
       .slice(0, params.maxFacetHits ?? 10)
       .map(([value, count]) => ({
         value,

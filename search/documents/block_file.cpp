@@ -107,11 +107,8 @@ result<block_reader> block_reader::open(file_system& disk, const std::string& pa
   std::memcpy(&version, head + kind.magic.size(), sizeof version);
   if (std::string_view{head, kind.magic.size()} != kind.magic)
     return error{errc::foreign, path + ": offset 0: not a file of this kind"};
-  if (version < kind.oldest_read || version > kind.version)
-    return error{errc::foreign, path + ": written by another version"};
-  block_reader reader{std::move(*in), path, *size};
-  reader.is_outdated_ = version != kind.version;
-  return reader;
+  if (version != kind.version) return error{errc::foreign, path + ": written by another version"};
+  return block_reader{std::move(*in), path, *size};
 }
 
 void block_reader::refuse(std::string_view why) {

@@ -27,7 +27,6 @@ inline constexpr std::size_t block_bytes_max = 256 * 1024;
 struct block_file_kind {
   std::string_view magic; ///< 8 bytes
   std::uint32_t version = 1;
-  std::uint32_t oldest_read = version;
 };
 
 /// The directory of a file.
@@ -89,8 +88,6 @@ public:
     return v;
   }
   bool failed() const { return !state_.has_value(); }
-  /// Whether the file has an earlier version of its kind.
-  bool is_outdated() const { return is_outdated_; }
   /// Upper bound of the bytes of payload that follow, to check counts in the file against.
   std::uint64_t remaining_max() const { return block_.size() - taken_ + (size_ - offset_); }
   /// Fails with errc::corrupt because of the content that was read.
@@ -111,7 +108,6 @@ private:
   std::string block_;
   std::size_t taken_ = 0;
   bool ended_ = false;
-  bool is_outdated_ = false;
   result<void> state_;
 };
 

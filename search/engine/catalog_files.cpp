@@ -11,7 +11,7 @@ namespace troupe::search {
 
 namespace {
 
-constexpr block_file_kind collection_vectors_file{"troupeVC", 2, 1};
+constexpr block_file_kind collection_vectors_file{"troupeVC", 2};
 
 } // namespace
 

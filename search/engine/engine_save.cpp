@@ -7,7 +7,7 @@ namespace troupe::search {
 
 namespace {
 
-constexpr block_file_kind saved_vectors_file{"troupeVK", 3, 2};
+constexpr block_file_kind saved_vectors_file{"troupeVK", 3};
 
 /// One document in the file. The vector index follows, with its documents in the same order.
 struct saved_document {
@@ -32,10 +32,8 @@ std::vector<saved_document> read_documents(block_reader& in) {
     }
     d.key.resize(length);
     in.bytes(d.key.data(), length);
-    if (!in.is_outdated()) {
-      d.checksum = in.value<std::uint32_t>();
-      d.passages.resize(in.value<std::uint8_t>());
-    }
+    d.checksum = in.value<std::uint32_t>();
+    d.passages.resize(in.value<std::uint8_t>());
     for (auto& p : d.passages) {
       p = {in.value<std::uint32_t>(), in.value<std::uint32_t>()};
       if (p.begin > p.end) in.refuse("a passage is impossible");
@@ -116,7 +114,6 @@ result<void> engine::read_vectors(block_reader& in, bool last) {
   }
 
   i.vectors = std::move(*index);
-  if (in.is_outdated()) i.vector_changes += documents.size(); // so that a smaller file replaces it
   for (std::size_t n = 0; n < documents.size(); ++n) {
     auto d = ids[n];
     i.vectors->hide(d);

@@ -1,14 +1,11 @@
 // The text index of one engine as a part of a file, and its comparison with the key space after loading.
 
-#include "base/ascii.hpp"
 #include "base/checksum.hpp"
 #include "base/fingerprint.hpp"
 #include "command/limits.hpp"
 #include "search/engine/engine_impl.hpp"
 #include "search/text/inverted_index.hpp"
 #include "search/text/saved/saved_stream.hpp"
-#include "search/words/digit_groups.hpp"
-#include "search/words/html_text.hpp"
 #include "search/words/library_versions.hpp"
 
 namespace troupe::search {
@@ -26,39 +23,9 @@ std::uint32_t checksum_of(const corpus::entry& d) {
   return d.value.is_handle() ? ~d.value.checksum() + type : crc32c(d.value.view(), type);
 }
 
-/// One of these is added to a saved checksum. It names the release by whose rules the value was indexed.
-constexpr std::uint32_t rules_of_0_4 = 0;
-constexpr std::uint32_t rules_of_0_5 = 0x100;
-constexpr std::uint32_t current_rules = 0x200;
-
-/// Whether the text has the hash of short_texts::hash_of_text() for digits, also as groups of them.
-bool is_only_digits(std::string_view text, analyzer& words) {
-  if (std::ranges::any_of(text, ascii::is_letter)) return false;
-  std::vector<token> tokens;
-  words.analyze(text, tokens);
-  return !grouped_numbers(text).empty() ||
-         (!tokens.empty() && tokens.front().position == tokens.back().position &&
-          short_texts::is_digits(tokens.front().term));
-}
-
-/// To find these values takes less time than to index all.
-bool is_indexed_differently_since(std::uint32_t rules, const document& d, const engine_settings& s,
-                                  analyzer& words) {
-  if (rules != rules_of_0_4 && rules != rules_of_0_5) return true;
-  const auto content = extract(d, s.searched, {}, {}, s.infix);
-  if (rules == rules_of_0_4 && content.is_partial) return true;
-  if (std::ranges::any_of(
-          s.geo, [&](const std::string& field) { return d.value.find(field + '.') != d.value.npos; }))
-    return true;
-  const auto former_html = rules == rules_of_0_4 ? html_rules::plain : html_rules::boundaries;
-  return std::ranges::any_of(content.texts, [&](const text_part& part) {
-    if (part.is_number) return rules == rules_of_0_4 && parse_json_number(part.text) > number_word_max;
-    const bool is_html = std::ranges::count(s.html, part.field) > 0;
-    const auto text = is_html ? text_of_html(part.text) : part.text;
-    return is_only_digits(text, words) || (is_html && text != text_of_html(part.text, former_html)) ||
-           (rules == rules_of_0_4 && part.has_codes && !grouped_numbers(text).empty());
-  });
-}
+/// This is added to a saved checksum. A value whose checksum has another mark was indexed by other rules, and
+/// is indexed again.
+constexpr std::uint32_t rules_mark = 0x200;
 
 /// Changes with most rules of extraction and analysis. For the others the file gets a new version.
 std::string analysis_of_sample(analyzer& words) {
@@ -91,10 +58,11 @@ std::string analysis_of_sample(analyzer& words) {
   return print.digits();
 }
 
-/// This is added to the checksum of a value that is too large to have its words indexed, so that another
-/// limit has it indexed again.
-std::uint32_t size_mark(const corpus::entry& one, const index_scope& scope) {
-  return one.value.size() > scope.value_bytes_max ? 0x10000 : 0;
+std::uint32_t saved_checksum(const corpus::entry& one, const index_scope& scope) {
+  // A value that is too large to have its words indexed is marked, so that another limit has it indexed
+  // again.
+  const std::uint32_t size_mark = one.value.size() > scope.value_bytes_max ? 0x10000 : 0;
+  return checksum_of(one) + size_mark + rules_mark;
 }
 
 } // namespace
@@ -136,7 +104,7 @@ void engine::write_text(index_writer& out) const {
       out.number(shared);
       out.text(one.key.substr(shared));
       out.number(one.mod_revision.value);
-      out.value(checksum_of(one) + size_mark(one, i.settings.scope) + current_rules);
+      out.value(saved_checksum(one, i.settings.scope));
       before = one.key;
       out.may_pause(200 + one.value.size() / 4);
     }
@@ -190,10 +158,7 @@ bool engine::impl::confirm(doc_id d, loaded_values& saved) {
   const auto former = std::exchange(saved.unconfirmed[d], {});
   const auto now = docs.at(d);
   if (!former.is_loaded || former.mod_revision != now.mod_revision) return false;
-  const auto mark = former.checksum - checksum_of(now) - size_mark(now, settings.scope);
-  if (mark != current_rules) text_changes += text_change_bytes; // so that it is saved with the current mark
-  const bool same =
-      mark == current_rules || !is_indexed_differently_since(mark, document_of(d), settings, text->words());
+  const bool same = former.checksum == saved_checksum(now, settings.scope);
   saved.confirmed += same ? 1 : 0;
   return same;
 }

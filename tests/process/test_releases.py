@@ -28,7 +28,8 @@ LAGGING, HELD = RELEASES / "0.2.0/lagging-cluster", RELEASES / "0.5.0/held-clust
 EARLIER_MODEL = RELEASES / "0.6.0+fixes/earlier-model"
 ONE_NODE = [(recording, opening) for recording in RECORDINGS for opening in OPENINGS
             if recording not in (LAGGING, HELD, EARLIER_MODEL) and (recording / f"{opening}.jsonl").exists()]
-INDEXED = [recording for recording in RECORDINGS if recording.name == "indexed"]
+# The indexes of earlier releases are rebuilt.
+INDEXED = [RELEASES / release / "indexed" for release in ("0.6.0", "0.6.0+fixes")]
 
 
 def name_of(recording):
@@ -123,12 +124,9 @@ def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
     assert re.search(r"the vector graph of revision [1-9]\d* was loaded", log), log
     # The words in the file depend on the machine's ICU and libstemmer.
     if not re.search(r"rebuilding the text index: .*the (Unicode|stemmer) library was", log):
-        # German is analysed differently since 0.3.0, so the two values of that collection are indexed again.
-        rebuilt = ['text index: collection "notes": the analyzer'] if release.parent.name == "0.3.0" else []
-        assert re.findall(r"rebuilding the (.*?) was", log) == rebuilt, log
-        assert log.count("rebuilding the") == len(rebuilt), log
+        assert "rebuilding the" not in log, log
         had, values = map(int, re.search(r"the saved text index had (\d+) of (\d+) values", log).groups())
-        assert had == values - 2 * len(rebuilt) > 0, log
+        assert had == values > 0, log
 
 
 @pytest.mark.parametrize("words", sorted({*(words for words, _ in CORRECTIONS.values()), *CORRECTED.values()}))

@@ -353,28 +353,19 @@ TEST_F(saved_text, other_versions_of_the_libraries_and_of_the_analyzer_are_named
   }
 }
 
-TEST_F(saved_text, a_file_of_an_earlier_release_needs_reindexing_only_of_values_analysed_differently) {
-  set_collection({{.prefix = "shop/", .fields = {"a"}, .geo = {"at"}, .html = {"a"}}});
-  live = empty();
-  for (const std::string a :
-       {"70412358", R"("704.123.58")", R"("red<sup>2</sup>")", "1e999", "7", R"("1984")", R"("<b>red</b>")",
-        R"("<ruby>a<rt>b</ruby>c")", R"("c","at.lat":1,"at.lng":2)"})
-    put("shop/" + a, R"({"a":)" + a + "}", media_type::json);
+TEST_F(saved_text, a_value_that_was_indexed_by_other_rules_is_indexed_again) {
+  put("earlier", "indexed by 0.5.0", media_type::text);
+  put("current", "indexed by this version", media_type::text);
   save();
-  EXPECT_EQ(restart(), 9u);
-  const auto file = disk.content(path);
-  for (const auto& release : {std::pair{0x000U, 2U}, {0x100U, 5U}}) { // the marks of 0.4.0 and 0.5.0
-    rewrite(disk, file, [&](std::string& payload) {
-      const auto bytes = [](std::uint32_t n) {
-        return std::string(reinterpret_cast<const char*>(&n), sizeof n);
-      };
-      for (const auto& one : values) {
-        const auto unmarked = crc32c(one.second.value.view(), static_cast<std::uint32_t>(media_type::json));
-        payload.replace(payload.find(bytes(unmarked + 0x200)), 4, bytes(unmarked + release.first));
-      }
-    });
-    EXPECT_EQ(restart(), release.second);
-  }
+  EXPECT_EQ(restart(), 2u);
+  rewrite(disk, disk.content(path), [&](std::string& payload) {
+    const auto marked = [](std::uint32_t mark) {
+      const auto sum = crc32c("indexed by 0.5.0", static_cast<std::uint32_t>(media_type::text)) + mark;
+      return std::string(reinterpret_cast<const char*>(&sum), sizeof sum);
+    };
+    payload.replace(payload.find(marked(0x200)), 4, marked(0x100));
+  });
+  EXPECT_EQ(restart(), 1u);
 }
 
 TEST_F(saved_text, a_bit_flip_or_truncation_makes_loading_fail) {

@@ -89,28 +89,17 @@ private:
     return section == "node" ? "[[node]]" : "[" + std::string(section) + "]";
   }
 
-  /// Calls use(key, value) for each known entry, in the order of the keys, and reports unknown ones. An entry
-  /// with the former name of a key counts as that key.
+  /// Calls use(key, value) for each known entry, in the order of the keys, and reports unknown ones.
   template <class Use>
   void each_known(std::string_view section, const toml::table& table, Use use) {
     const auto schema = section.starts_with("embedding.") ? std::string_view{"embedding"} : section;
     const auto known = key_names(schema);
     for (const auto& [key, value] : table) {
       const std::string_view name = key.str();
-      const auto renamed = std::ranges::find_if(
-          renamed_keys(), [&](const renamed_key& r) { return r.section == schema && r.former == name; });
-      if (renamed == renamed_keys().end()) {
-        if (std::ranges::find(known, name) == known.end())
-          unknown(section, key, known);
-        else
-          use(name, value);
-      } else if (table.contains(renamed->key)) {
-        draft_.problems.add(at(line_of(value), std::string(section) + "." + std::string(name)),
-                            "is the former name of " + std::string(renamed->key) +
-                                ", which is set as well; remove one of the two");
-      } else {
-        use(renamed->key, value);
-      }
+      if (std::ranges::find(known, name) == known.end())
+        unknown(section, key, known);
+      else
+        use(name, value);
     }
   }
 

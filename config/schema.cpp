@@ -327,11 +327,6 @@ constexpr std::array<std::string_view, 15> sections{
     "cluster", "node", "raft",       "storage", "limits", "http",          "search", "embedding",
     "log",     "tls",  "client_tls", "etcd",    "backup", "read_replicas", "mcp"};
 
-constexpr std::array<renamed_key, 4> renamed{{{"embedding", "maker", "provider"},
-                                              {"search", "hnsw_links", "hnsw_m"},
-                                              {"search", "hnsw_build_breadth", "hnsw_ef_construction"},
-                                              {"search", "hnsw_search_breadth", "hnsw_ef"}}};
-
 /// Returns the keys of each table: its texts, then its numbers and switches.
 std::map<std::string_view, std::vector<std::string_view>> keys_by_section() {
   std::map<std::string_view, std::vector<std::string_view>> keys;
@@ -364,10 +359,6 @@ std::span<const std::string_view> key_names(std::string_view section) {
   const auto found = keys.find(section);
   if (found == keys.end()) return {};
   return found->second;
-}
-
-std::span<const renamed_key> renamed_keys() {
-  return renamed;
 }
 
 std::string format_quantity(quantity kind, std::uint64_t value) {

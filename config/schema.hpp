@@ -40,14 +40,6 @@ std::span<const std::string_view> section_names();
 /// The keys of one table. Empty for a table that does not exist.
 std::span<const std::string_view> key_names(std::string_view section);
 
-/// A key that had another name. Cluster files may still use the former one.
-struct renamed_key {
-  std::string_view section;
-  std::string_view former;
-  std::string_view key;
-};
-std::span<const renamed_key> renamed_keys();
-
 /// Times and sizes stand in quotes.
 constexpr bool is_quoted(quantity kind) {
   return kind == quantity::time || kind == quantity::size;

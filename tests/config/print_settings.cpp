@@ -31,8 +31,6 @@ void print_tables() {
   for (const auto& row : scalar_settings())
     std::cout << row.section << "\t`" << row.key << "`\t" << default_of(row) << '\t' << range_of(row) << '\t'
               << row.meaning << '\n';
-  for (const auto& row : renamed_keys())
-    std::cout << "former\t`" << row.former << "`\t`" << row.key << "` in `[" << row.section << "]`\n";
 }
 
 } // namespace

@@ -177,20 +177,6 @@ TEST(search_settings, mistakes_are_named) {
     EXPECT_THAT(problems_of(text), HasSubstr(problem)) << text;
 }
 
-TEST(search_settings, former_names_are_still_read) {
-  const auto all = of("[search]\nhnsw_links = 8\nhnsw_build_breadth = 50\nhnsw_search_breadth = 20\n"
-                      "[embedding]\nmaker = \"client\"\nname = \"m\"\ndimension = 3\n");
-  EXPECT_EQ(all.search.hnsw_m, 8u);
-  EXPECT_EQ(all.search.hnsw_ef_construction, 50u);
-  EXPECT_EQ(all.search.hnsw_ef, 20u);
-  EXPECT_EQ(all.embedding.provider, embedding_provider::client);
-  EXPECT_EQ(problems_of("[search]\nhnsw_links = 8\nhnsw_m = 8\n"),
-            "c.toml:2: search.hnsw_links: is the former name of hnsw_m, which is set as well; remove one of "
-            "the two");
-  EXPECT_THAT(problems_of("[search]\nhnsw_links = 1\n"),
-              HasSubstr("c.toml:2: search.hnsw_m: 1 is out of range"));
-}
-
 TEST(search_settings, a_wrong_provider_is_not_held_against_other_keys) {
   EXPECT_THAT(problems_of("[embedding]\nprovider = \"x\"\nurl = \"http://h\"\n"),
               ::testing::Not(HasSubstr("belongs")));

@@ -97,10 +97,10 @@ def test_every_option_in_the_help_is_in_the_reference(command):
     assert named and named <= set(re.findall(r"(?m)^\| `(--[a-z-]+)", text))
 
 
-def test_the_variables_of_trouped_and_their_former_names_are_described():
+def test_the_variables_of_trouped_are_described():
     names = re.findall(r'constexpr option \w+\{"[\w-]+", "(\w+)"', (CHECKOUT / "config/start_line.cpp").read_text())
     assert names
     for name in names:
         assert f"`TROUPE_{name}`" in (REFERENCE / "configuration.md").read_text()
     for name in "PORT", "DATA_DIR", "NODE_ID", "PEERS":
-        assert f"`DB_{name}`" in (CHECKOUT / "docs/operate/upgrade.md").read_text()
+        assert f"`DB_{name}`" in (REFERENCE / "configuration.md").read_text()

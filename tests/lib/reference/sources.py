@@ -22,8 +22,7 @@ def settings():
     for line in printed.stdout.splitlines():
         table, *cells = line.split("\t")
         rows[table].append(cells)
-    return {"former settings": Table(["Former name", "Name"], rows.pop("former")),
-            **{f"settings {name}": Table(["Key", "Default", "Range", "Meaning"], its) for name, its in rows.items()}}
+    return {f"settings {name}": Table(["Key", "Default", "Range", "Meaning"], its) for name, its in rows.items()}
 
 
 def cluster_with_everything(directory):

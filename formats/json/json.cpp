@@ -2,13 +2,15 @@
 
 #include "base/floats.hpp"
 #include "base/json_cursor.hpp"
+#include "base/utf8.hpp"
 #include "command/limits.hpp"
-#include "formats/json/mistake.hpp"
 #include "formats/json/text.hpp"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/numbers.h>
 #include <boost/json/basic_parser_impl.hpp>
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdint>
@@ -225,6 +227,17 @@ private:
   error failure_;
 };
 
+/// The parser calls nearly everything a syntax error, so a message shows a few characters on both sides of
+/// its place, on one line. Few, because a body may hold a password.
+std::string text_around(std::string_view text, std::size_t offset) {
+  constexpr std::size_t bytes_before = 8;
+  constexpr std::size_t bytes_after = 4;
+  const auto begin = cut_utf8(text, offset - std::min(offset, bytes_before)).size();
+  std::string shown{cut_utf8(text, offset + bytes_after).substr(begin)};
+  std::ranges::replace_if(shown, absl::ascii_iscntrl, ' ');
+  return shown;
+}
+
 } // namespace
 
 text_position position_after(std::string_view text, text_position start) {
@@ -250,11 +263,17 @@ result<void> check_json(std::string_view text, std::size_t depth_max, text_posit
   error_code ec;
   const auto used = parser.write_some(false, text.data(), text.size(), ec);
   if (!ec && used == text.size()) return {};
-  // The parser has limits of its own, such as that on exponents.
-  const auto mistake = find_json_mistake(text, depth_max).value_or(json_mistake{used, ec.message(), true});
-  const auto why = describe_position(text, mistake.offset, start) + ": " + mistake.cause;
-  if (mistake.is_limit) return error{errc::too_large, "the JSON exceeds a limit at " + why};
-  return error{errc::invalid_argument, "not valid JSON at " + why};
+  const auto at = " at " + describe_position(text, used, start) + ": ";
+  if (ec == json::error::too_deep)
+    return error{errc::too_large, "the JSON exceeds a limit" + at + "more than " + std::to_string(depth_max) +
+                                      " arrays and objects are nested"};
+  if (ec == json::error::exponent_overflow)
+    return error{errc::too_large, "the JSON exceeds a limit" + at + ec.message()};
+  const auto cause = text.empty() ? "the text is empty"
+                     : !is_utf8(text)
+                         ? "the text is not UTF-8"
+                         : (ec ? ec.message() : "extra data") + " near: " + text_around(text, used);
+  return error{errc::invalid_argument, "not valid JSON" + at + cause};
 }
 
 result<json_node> read_json(std::string_view text, std::size_t depth_max, text_position start,

@@ -45,15 +45,15 @@ def test_input_files_write_the_same_values_in_every_encoding(cli, tmp_path, comm
 GOOD = '{"key":"w","value":1}'
 BAD = '{"key":"b","value":2,}'
 MISTAKES = {
-    "body": ("bulk", f'{{\n "items": [\n  {GOOD},\n  {BAD}\n ]\n}}\n', "line 4, column 23: a trailing comma"),
-    "body without indent": ("bulk", f'{{"items":[{GOOD},\n{BAD}\n]}}', "line 2, column 21: a trailing comma"),
-    "array": ("bulk", f"[\n{GOOD},\n{BAD}\n]", "line 3, column 21: a trailing comma"),
-    "lines": ("bulk", f"\n{GOOD}\n\n{BAD}\n", "line 4, column 21: a trailing comma"),
+    "body": ("bulk", f'{{\n "items": [\n  {GOOD},\n  {BAD}\n ]\n}}\n', "line 4, column 24: syntax error"),
+    "body without indent": ("bulk", f'{{"items":[{GOOD},\n{BAD}\n]}}', "line 2, column 22: syntax error"),
+    "array": ("bulk", f"[\n{GOOD},\n{BAD}\n]", "line 3, column 22: syntax error"),
+    "lines": ("bulk", f"\n{GOOD}\n\n{BAD}\n", "line 4, column 22: syntax error"),
     "open first line": ("bulk", f"{GOOD[:-1]}\n{GOOD}\n", "at line 1, "),
     "no key": ("bulk", f'{GOOD}\n\n{{"value":1}}\n', "line 3: "),
     "no key in an array": ("bulk", f'[\n{GOOD},\n\n{{"value":1}}\n]', "line 4: "),
     "too deep": ("bulk", f'{GOOD}\n{{"key":"b","value":{"[" * 200}{"]" * 200}}}', "128 levels (before line 2, "),
-    "txn": ("txn", f'\n{{"success": [\n{{"put": {GOOD}}},\n{{"put": {BAD}}}]}}', "line 4, column 29: a trailing comma"),
+    "txn": ("txn", f'\n{{"success": [\n{{"put": {GOOD}}},\n{{"put": {BAD}}}]}}', "line 4, column 30: syntax error"),
 }
 
 

@@ -82,7 +82,7 @@ def test_lines_with_key_and_value_are_read_as_a_dump_by_default(cli):
     assert stored(cli) == {"k": {"n": 1}, "dump/k": {"n": 1}, "whole/k": {"key": "k", "value": {"n": 1}}}
     # Stored as records, these lines would replace the values.
     cli.refused("import", stdin=cli.ok("scan", "--json", "--keys-only"), code=INVALID)
-    assert "line 2, column 11" in cli.refused("import", stdin=line + b'{"key":"k",}\n', code=INVALID)
+    assert "line 2, column 12" in cli.refused("import", stdin=line + b'{"key":"k",}\n', code=INVALID)
     assert "--type does not apply" in cli.refused("import", "--type", "n=text", stdin=line, code=INVALID)
     assert cli.ok("import", stdin=b"") == b"0 items written\n"
 

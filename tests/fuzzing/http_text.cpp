@@ -2,7 +2,6 @@
 
 #include "base/checksum.hpp"
 #include "formats/json/json.hpp"
-#include "formats/json/mistake.hpp"
 #include "formats/json/text.hpp"
 #include "net/http/target.hpp"
 #include "net/rest/cursor.hpp"
@@ -29,7 +28,6 @@ void run_json(std::string_view text) {
   // The reverse is not true: the gateway refuses an exponent of ten digits, which is valid JSON.
   if (checked) require(scanned, "the index can read all JSON that the gateway accepts");
   auto tree = net::read_json(text, 128);
-  if (checked) require(!net::find_json_mistake(text, net::json_depth_any), "valid JSON has no mistake");
   if (tree)
     require_success(net::check_json(net::without_byte_order_mark(text), 2 * 128),
                     "only valid JSON becomes a tree");

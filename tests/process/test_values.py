@@ -84,7 +84,7 @@ def test_a_value_with_a_declared_charset_is_stored_as_utf8(node, content_type, e
 def test_a_json_body_in_latin1_is_accepted_only_with_its_charset(node):
     body = '{"items":[{"key":"é","value":"für"}]}'.encode("latin-1")
     refused = node.request("POST", "/v1/bulk", body, JSON)
-    assert "line 1, column 19: the byte 0xE9 is not UTF-8" in refused.json()["detail"]
+    assert "line 1, column 19: the text is not UTF-8" in refused.json()["detail"]
     labelled = {"Content-Type": "application/json; charset=ISO-8859-1"}
     assert node.request("POST", "/v1/bulk", body, labelled).status == 200
     assert node.request("GET", "/v1/kv/%C3%A9").body.decode() == "für"

@@ -3,5 +3,5 @@
 troupe_library(backup FOLDERS . PRECOMPILED values LINKS troupe::storage ${SODIUM_LIBRARY} ${ZSTD_LIBRARY})
 if(NOT TROUPE_DELIBERATE_BUGS)
   troupe_library(backup_target FOLDERS s3 target PRECOMPILED values
-    LINKS troupe::backup troupe::config troupe::files troupe::curl OpenSSL::Crypto ${EXPAT_LIBRARY})
+    LINKS troupe::backup troupe::config troupe::files troupe::curl absl::strings Boost::url OpenSSL::Crypto ${EXPAT_LIBRARY})
 endif()

@@ -57,7 +57,8 @@ target_link_libraries(troupe_etcd_schema PUBLIC protobuf::libprotobuf)
 add_library(troupe::etcd_schema ALIAS troupe_etcd_schema)
 troupe_library(etcd_translation FOLDERS etcd/translation PRECOMPILED values LINKS troupe::etcd_schema troupe::formats)
 
-troupe_library(grpc_session SOURCES ${grpc_sources} PRECOMPILED values LINKS troupe::secrets ${NGHTTP2_LIBRARY} ZLIB::ZLIB)
+troupe_library(grpc_session SOURCES ${grpc_sources} PRECOMPILED values
+  LINKS troupe::secrets Boost::url ${NGHTTP2_LIBRARY} ZLIB::ZLIB)
 
 troupe_library(serving FOLDERS frontend etcd SOURCES ${serving_sources} PRECOMPILED caf
   LINKS troupe::etcd_translation troupe::grpc_session troupe::messages troupe::rest prometheus-cpp::core spdlog::spdlog)

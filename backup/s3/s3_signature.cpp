@@ -2,6 +2,7 @@
 
 #include "base/utc_text.hpp"
 
+#include <absl/strings/escaping.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
@@ -37,7 +38,7 @@ std::optional<std::string> payload_hash(std::string_view body, const std::functi
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
   if (EVP_DigestFinal_ex(state.get(), reinterpret_cast<unsigned char*>(digest.data()), nullptr) != 1)
     return std::nullopt;
-  return hex_text(digest);
+  return absl::BytesToHexString(digest);
 }
 
 std::string content_md5(std::string_view body) {
@@ -72,7 +73,7 @@ void sign_request(s3_http_request& request, const std::string& body_hash, const 
       "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + payload_hash(canonical, {}).value_or("");
   request.headers["authorization"] = "AWS4-HMAC-SHA256 Credential=" + keys.key_id + "/" + scope +
                                      ", SignedHeaders=" + names +
-                                     ", Signature=" + hex_text(hmac_sha256(key, text));
+                                     ", Signature=" + absl::BytesToHexString(hmac_sha256(key, text));
 }
 
 } // namespace troupe::backup

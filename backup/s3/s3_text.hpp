@@ -14,7 +14,7 @@ namespace troupe::backup {
 using s3_fields = std::map<std::string, std::string>;
 
 /// Signature V4's UriEncode: "%XX" for all but letters, digits, "-._~" and the characters of `kept`.
-std::string uri_encoded(std::string_view text, std::string_view kept = {});
+std::string uri_encoded(std::string_view text, const char* kept = "");
 
 /// "a=1&b=", in the canonical form of Signature V4, so that what is sent is what is signed.
 std::string query_text(const s3_fields& query);
@@ -22,10 +22,8 @@ std::string query_text(const s3_fields& query);
 /// A key of a listing with encoding-type=url, in which '+' is a space. Nothing if it is malformed.
 std::optional<std::string> url_decoded(std::string_view text);
 
-std::string hex_text(std::string_view bytes);
-
 /// Nothing unless the whole text is a number.
-std::optional<std::uint64_t> whole_number(std::string_view text, int base = 10);
+std::optional<std::uint64_t> whole_number(std::string_view text);
 
 /// Whether the text has only ASCII letters, digits and the characters of `others`.
 bool is_made_of(std::string_view text, std::string_view others);

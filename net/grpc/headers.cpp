@@ -2,6 +2,9 @@
 
 #include "net/secrets/secrets.hpp"
 
+#include <boost/url/encode.hpp>
+#include <boost/url/grammar/lut_chars.hpp>
+
 #include <algorithm>
 #include <charconv>
 
@@ -53,17 +56,12 @@ std::string encode_grpc_message(std::string_view text) {
       --end;
     text = text.substr(0, end);
   }
-  constexpr std::string_view digits = "0123456789ABCDEF";
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    // A value of HTTP/2 may not begin or end with a space.
-    const bool outer_space = byte == ' ' && (i == 0 || i + 1 == text.size());
-    if (byte >= ' ' && byte <= '~' && byte != '%' && !outer_space)
-      out += text[i];
-    else
-      out.append({'%', digits[byte >> 4], digits[byte & 15]});
-  }
+  static constexpr boost::urls::grammar::lut_chars plain{
+      [](char c) { return c >= ' ' && c <= '~' && c != '%'; }};
+  auto out = boost::urls::encode(text, plain);
+  // A value of HTTP/2 may not begin or end with a space.
+  if (out.ends_with(' ')) out.replace(out.size() - 1, 1, "%20");
+  if (out.starts_with(' ')) out.replace(0, 1, "%20");
   return out;
 }
 

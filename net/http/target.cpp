@@ -3,7 +3,9 @@
 #include "config/url.hpp"
 #include "formats/json/guesses.hpp"
 
+#include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 #include <boost/url/url_view.hpp>
 
 #include <algorithm>
@@ -25,9 +27,6 @@ constexpr std::array<bool, 256> table_of(std::string_view characters) {
 constexpr auto plain =
     table_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~!$&'()*+,;=:@/");
 
-/// What means the same whether or not it is encoded (RFC 3986 §2.3).
-constexpr auto unreserved = table_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~");
-
 /// The other printable characters but `%`, `?` and `#`. RFC 3986 forbids them, but browsers send some of them
 /// as they are, and curl all.
 constexpr auto forbidden = table_of("\"<>[\\]^`{|}");
@@ -37,9 +36,6 @@ bool is_plain(char c) {
 }
 bool is_forbidden(char c) {
   return forbidden[static_cast<unsigned char>(c)];
-}
-bool is_reserved(char c) {
-  return !unreserved[static_cast<unsigned char>(c)];
 }
 
 /// Whether split_plain() does what Boost.URL would do, which ignores a first segment ".".
@@ -62,16 +58,9 @@ std::vector<std::string> split_plain(std::string_view path) {
   return segments;
 }
 
-/// Appends the text with the characters percent-encoded for which `is_encoded` is true.
-void append_encoded(std::string& out, std::string_view text, bool (*is_encoded)(char)) {
-  static constexpr char hex[] = "0123456789ABCDEF";
-  for (char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (is_encoded(c))
-      out += {'%', hex[byte >> 4], hex[byte & 15]};
-    else
-      out += c;
-  }
+/// Encodes all but what means the same whether or not it is encoded (RFC 3986 §2.3).
+std::string percent_encoded(std::string_view text) {
+  return boost::urls::encode(text, boost::urls::unreserved_chars);
 }
 
 } // namespace
@@ -102,12 +91,10 @@ result<void> http_target::allow(std::span<const std::string_view> known) const {
 std::string http_target::canonical() const {
   std::string url;
   for (auto& segment : segments)
-    append_encoded(url += '/', segment, is_reserved);
+    url += '/' + percent_encoded(segment);
   char before = '?';
-  for (auto& [name, value] : parameters) {
-    append_encoded(url += std::exchange(before, '&'), name, is_reserved);
-    append_encoded(url += '=', value, is_reserved);
-  }
+  for (auto& [name, value] : parameters)
+    url += std::exchange(before, '&') + percent_encoded(name) + '=' + percent_encoded(value);
   return url;
 }
 
@@ -122,7 +109,8 @@ result<http_target> parse_target(std::string_view text) {
     }
   std::string encoded;
   if (std::ranges::any_of(text, is_forbidden)) {
-    append_encoded(encoded, text, is_forbidden);
+    for (const char c : text)
+      encoded += is_forbidden(c) ? percent_encoded({&c, 1}) : std::string{c};
     text = encoded;
   }
   const auto parsed = boost::urls::parse_origin_form(text);

@@ -3,6 +3,7 @@
 #include "actors/audit.hpp"
 #include "actors/raft/members/read_replicas.hpp"
 #include "actors/raft/requests/admission.hpp"
+#include "actors/raft/requests/model_checks.hpp"
 #include "actors/raft/status_report.hpp"
 
 #include <utility>
@@ -148,7 +149,11 @@ void raft_driver::accept_requests(request_batch& batch, const answer_sink_actor&
   for (auto& r : batch.requests) {
     if (auto why = refuse_at_once(ctx_, stall_, r))
       ctx_.answers.refuse(caller, r.id, std::move(*why));
-    else if (gate_.admit(r, caller))
+    else if (!gate_.admit(r, caller))
+      continue;
+    else if (unfit_vectors(ctx_, r))
+      gate_.defer(std::move(r), caller, deferral::unfit_vectors);
+    else
       accept(r, caller);
   }
   submit_accepted();

@@ -1,9 +1,8 @@
 #include "actors/raft/requests/access_gate.hpp"
 
+#include "actors/raft/requests/access_check.hpp"
 #include "actors/raft/requests/model_checks.hpp"
 #include "actors/raft/requests/refusals.hpp"
-#include "base/utc_text.hpp"
-#include "storage/state/permissions.hpp"
 
 #include <algorithm>
 
@@ -14,15 +13,6 @@ namespace {
 bool has_vectors(const request& r) {
   const auto* write = std::get_if<write_request>(&r.body);
   return write && (write->embed || write->checks != checked_vectors::none);
-}
-
-/// Nothing checks these requests later.
-bool needs_newest_table(const request& r) {
-  if (std::holds_alternative<access_request>(r.body)) return !r.local.without_leader;
-  if (const auto* write = std::get_if<write_request>(&r.body)) return write->embed || write->omits_prefix;
-  if (r.from.caller == member_caller) return false;
-  if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers || backup->offset == 0;
-  return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
 }
 
 /// Returns whether the request would be refused at the cluster's feature level as this node knows it.
@@ -37,36 +27,11 @@ refusal not_caught_up() {
   return {refusal_kind::not_ready, 1'000, "this node has not caught up with the cluster; ask another node"};
 }
 
-/// These may wait for later writes, and then show them.
-bool shows_keys(const request& r) {
-  if (std::holds_alternative<write_request>(r.body)) return r.local.without_leader;
-  return std::holds_alternative<read_request>(r.body) || std::holds_alternative<search_request>(r.body) ||
-         std::holds_alternative<watch_request>(r.body);
-}
-
-bool works_without_leader(const request& r) {
-  if (r.local.without_leader) return true;
-  if (const auto* read = std::get_if<read_request>(&r.body)) return read->mode == consistency::stale;
-  if (const auto* search = std::get_if<search_request>(&r.body))
-    return search->freshness == consistency::stale;
-  return std::holds_alternative<status_request>(r.body) || std::holds_alternative<key_hash_request>(r.body);
-}
-
 /// Without a leader there is no newer table to wait for, and no snapshot here is newer than the table, unless
 /// one is being installed. So the backup shows what a stale read would.
 bool is_stale_backup(const raft_context& ctx, const request& r) {
   const auto* backup = std::get_if<backup_request>(&r.body);
   return backup && backup->covers && ctx.core && !ctx.has_leader() && !ctx.core->installs_snapshot();
-}
-
-bool needs_no_permission(const request& r) {
-  const auto* asked = std::get_if<access_request>(&r.body);
-  return asked && asked->own;
-}
-
-/// While access control is off, such credentials may count as none.
-bool may_be_ignored(const credentials& from) {
-  return from.token ? from.maybe_for_proxy : !from.certified_name.empty();
 }
 
 std::size_t command_bytes_of(const request& r) {
@@ -85,72 +50,43 @@ void deny(raft_context& ctx, const request& r, const answer_sink_actor& caller, 
 
 /// By the table that this node has now.
 std::optional<refusal> access_gate::check(request& r) const {
-  const auto& table = ctx_.facts.access;
-  if (r.from.maybe_for_proxy && !table.on_since()) r.from.token.reset();
-  if (const auto& shown = r.from.token) {
-    const auto* token = table.token(shown->id());
-    if (!token || token->hash != *shown) return storage::unauthenticated(shown->id());
-    const auto left_ms = token->expires_s * 1000 - r.from.unix_ms;
-    if (left_ms <= 0)
-      return refusal{refusal_kind::unauthenticated, 0, "the token expired at " + utc_text(token->expires_s)};
-    if (left_ms < r.timeout_ms && shows_keys(r)) r.timeout_ms = static_cast<std::uint32_t>(left_ms);
-    r.from.caller = shown->id();
-  } else if (!r.from.certified_name.empty()) {
-    if (auto why = find_certified(r.from)) return why;
-  }
-  return storage::authorize(table, r, ctx_.cluster_level());
+  return check_access(ctx_.facts.access, ctx_.cluster_level(), r);
 }
 
-std::optional<refusal> access_gate::find_certified(credentials& from) const {
-  const auto& table = ctx_.facts.access;
-  const auto name = from.certified_name.view();
-  // A member of an older version would not know the author of a write.
-  const bool understood = ctx_.cluster_level() >= levels::certificate_users;
-  const auto found = understood ? table.certified_caller(name) : std::nullopt;
-  from.caller = found.value_or(anonymous_caller);
-  if (found || !table.on_since()) return std::nullopt;
-  if (!understood)
-    return not_possible("the cluster is at feature level " + std::to_string(ctx_.cluster_level()) +
-                        ", which does not support certificate authentication; troupe upgrade shows why");
-  return refusal{refusal_kind::unauthenticated, 0,
-                 "the certificate names " + quoted_key(name) + ", and there is no such user"};
+node_progress access_gate::progress_for(const request& r) const {
+  return {.joins = joins_,
+          .caught_up = caught_up_,
+          .access_is_on = static_cast<bool>(ctx_.facts.access.on_since()),
+          .lacks_level = is_above_level(ctx_, r),
+          .lacks_model = model_.is_awaited_by(r)};
+}
+
+/// Unless access control can be turned off, a newer table would not help a request without credentials. The
+/// only token that does not look like one came with the entry that turned it on.
+bool access_gate::newer_table_may_allow(const credentials& from) const {
+  if (ctx_.options.allow_auth_disable && ctx_.has_leader()) return true;
+  return from.token ? !from.maybe_for_proxy : !from.certified_name.empty();
 }
 
 bool access_gate::admit(request& r, const answer_sink_actor& caller) {
-  if (const auto* login = local_.find(r.from); login || (!joins_ && is_stale_backup(ctx_, r))) {
-    auto why = login ? local_logins::check(*login, ctx_.facts.access, r) : check(r);
-    if (!why) return true;
-    deny(ctx_, r, caller, *std::move(why));
-    return false;
+  const auto* login = local_.find(r.from);
+  const bool own_table_decides = login || (!joins_ && is_stale_backup(ctx_, r));
+  auto reason = own_table_decides ? std::nullopt : why_not_yet(r, progress_for(r));
+  if (!reason || rule_for(*reason).is_judged) {
+    auto denial = login ? local_logins::check(*login, ctx_.facts.access, r) : check(r);
+    if (denial && (own_table_decides || !newer_table_may_allow(r.from))) {
+      deny(ctx_, r, caller, *std::move(denial));
+      return false;
+    }
+    if (denial) reason = deferral::denied;
   }
-  const bool above_level = is_above_level(ctx_, r);
-  // It must not wait: the front end has translated it for a level that the cluster may have left long ago.
-  if (above_level && joins_) {
-    ctx_.answers.refuse(caller, r.id, not_caught_up());
-    return false;
-  }
-  // After a start the table may be one from before access control, which ignores the credentials.
-  if (may_be_ignored(r.from) && !ctx_.facts.access.on_since() &&
-      ((joins_ && !std::holds_alternative<status_request>(r.body)) ||
-       (!caught_up_ && !works_without_leader(r)))) {
-    wait(std::move(r), caller, true);
-    return false;
-  }
-  auto why = check(r);
-  const bool too_early =
-      (joins_ && shows_keys(r) && r.from.caller != member_caller) || model_.is_awaited_by(r);
-  if (!why && !too_early && !above_level && !needs_newest_table(r) && !unfit_vectors(ctx_, r)) return true;
-  // Unless access control can be turned off, a newer table would not help a request without credentials. The
-  // only token that does not look like one came with the entry that turned it on.
-  const bool may_be_open = ctx_.options.allow_auth_disable && ctx_.has_leader();
-  if (why && !may_be_open && (r.from.token ? r.from.maybe_for_proxy : r.from.certified_name.empty()))
-    deny(ctx_, r, caller, *std::move(why));
-  else
-    wait(std::move(r), caller, why || above_level || needs_no_permission(r));
-  return false;
+  if (reason) defer(std::move(r), caller, *reason);
+  return !reason;
 }
 
-void access_gate::wait(request&& r, const answer_sink_actor& caller, bool doubtful) {
+void access_gate::defer(request&& r, const answer_sink_actor& caller, deferral reason) {
+  if (!rule_for(reason).waits) return ctx_.answers.refuse(caller, r.id, not_caught_up());
+  const bool doubtful = rule_for(reason).is_doubtful;
   std::size_t count = 1;
   auto bytes = command_bytes_of(r);
   const bool embeds = !doubtful && has_vectors(r);

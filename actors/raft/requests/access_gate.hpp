@@ -7,10 +7,10 @@
 // The access table of this node may be behind the cluster's. So a request is refused, and one that changes
 // the cluster is let in, only by a table that is as new as a linearizable read. Only in an outage, and for
 // local_options::without_leader, a denial by the node's own table stands.
-// A write with embed=sync waits likewise: the embedder must know every collection that forbids it. So does
-// a request that needs a higher feature level than this node has heard of, or the cluster's first model.
+// deferral.hpp lists all reasons for which a request waits here until the node is that new.
 
 #include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/requests/deferral.hpp"
 #include "actors/raft/requests/first_model.hpp"
 #include "actors/raft/requests/local_logins.hpp"
 
@@ -38,6 +38,9 @@ public:
   /// True: go on with the request, whose `from.caller` is set. False: the gate refuses it or passes it on,
   /// now or later.
   bool admit(request& r, const answer_sink_actor& caller);
+  /// Refuses the request, or lets it wait until the node has caught up, as the rule for the reason says. It
+  /// is judged again then.
+  void defer(request&& r, const answer_sink_actor& caller, deferral reason);
   /// Call after each event. Returns whether it has passed requests on.
   bool advance();
   void refuse_overdue();
@@ -57,8 +60,8 @@ private:
   };
 
   std::optional<refusal> check(request& r) const;
-  std::optional<refusal> find_certified(credentials& from) const;
-  void wait(request&& r, const answer_sink_actor& caller, bool doubtful);
+  node_progress progress_for(const request& r) const;
+  bool newer_table_may_allow(const credentials& from) const;
   std::optional<refusal> denial_without_leader(waiting_request& w) const;
   void ask_read_index();
   void end_joining();

@@ -1,0 +1,50 @@
+#include "actors/raft/requests/access_check.hpp"
+
+#include "actors/raft/requests/refusals.hpp"
+#include "base/utc_text.hpp"
+#include "storage/state/permissions.hpp"
+
+namespace troupe {
+
+namespace {
+
+std::optional<refusal> find_certified(const storage::access_table& table, feature_level level,
+                                      credentials& from) {
+  const auto name = from.certified_name.view();
+  // A member of an older version would not know the author of a write.
+  const bool understood = level >= levels::certificate_users;
+  const auto found = understood ? table.certified_caller(name) : std::nullopt;
+  from.caller = found.value_or(anonymous_caller);
+  if (found || !table.on_since()) return std::nullopt;
+  if (!understood)
+    return not_possible("the cluster is at feature level " + std::to_string(level) +
+                        ", which does not support certificate authentication; troupe upgrade shows why");
+  return refusal{refusal_kind::unauthenticated, 0,
+                 "the certificate names " + quoted_key(name) + ", and there is no such user"};
+}
+
+} // namespace
+
+std::optional<refusal> check_access(const storage::access_table& table, feature_level level, request& r) {
+  if (r.from.maybe_for_proxy && !table.on_since()) r.from.token.reset();
+  if (const auto& shown = r.from.token) {
+    const auto* token = table.token(shown->id());
+    if (!token || token->hash != *shown) return storage::unauthenticated(shown->id());
+    const auto left_ms = token->expires_s * 1000 - r.from.unix_ms;
+    if (left_ms <= 0)
+      return refusal{refusal_kind::unauthenticated, 0, "the token expired at " + utc_text(token->expires_s)};
+    if (left_ms < r.timeout_ms && shows_keys(r)) r.timeout_ms = static_cast<std::uint32_t>(left_ms);
+    r.from.caller = shown->id();
+  } else if (!r.from.certified_name.empty()) {
+    if (auto why = find_certified(table, level, r.from)) return why;
+  }
+  return storage::authorize(table, r, level);
+}
+
+bool shows_keys(const request& r) {
+  if (std::holds_alternative<write_request>(r.body)) return r.local.without_leader;
+  return std::holds_alternative<read_request>(r.body) || std::holds_alternative<search_request>(r.body) ||
+         std::holds_alternative<watch_request>(r.body);
+}
+
+} // namespace troupe

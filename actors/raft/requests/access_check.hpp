@@ -1,0 +1,20 @@
+#pragma once
+
+// The judgement of a request by one access table: is its token or certificate valid, and may its user ask
+// this? Pure.
+
+#include "command/request.hpp"
+#include "storage/state/access_table.hpp"
+
+#include <optional>
+
+namespace troupe {
+
+/// Returns nothing if the table allows the request. Sets `from.caller`, drops the token of a proxy while
+/// access control is off, and shortens the timeout of a request that shows keys to the life of its token.
+std::optional<refusal> check_access(const storage::access_table& table, feature_level level, request& r);
+
+/// Whether the request may wait for later writes, and then show them.
+bool shows_keys(const request& r);
+
+} // namespace troupe

@@ -30,7 +30,33 @@ void use_pieces(input_archive& ar, feature_level level, command& piece,
   if (use_all_of(some.compares) && use_all_of(some.success)) use_all_of(some.failure);
 }
 
+/// Reads all that comes before the body into `head`. Returns the body's bytes and the level of their
+/// encoding.
+std::pair<std::string_view, feature_level> read_head(std::string_view encoded, command& head) {
+  input_archive start{encoded};
+  format_version version{};
+  start& version;
+  if (version == command_format_version_author) start& head.author& version;
+  if (version > command_format_version_newest) throw archive_error("unknown format version");
+  const auto level = level_of_format(version);
+  input_archive ar{encoded.substr(encoded.size() - start.remaining()), level};
+  ar& head.session& head.idempotency;
+  return {encoded.substr(encoded.size() - ar.remaining()), level};
+}
+
 } // namespace
+
+template <class Body>
+bool has_body(std::string_view encoded) {
+  try {
+    command head;
+    return next_holds<Body, decltype(command::body)>(input_archive{read_head(encoded, head).first});
+  } catch (const archive_error&) {
+    return false;
+  }
+}
+template bool has_body<access_change>(std::string_view);
+template bool has_body<collection_change>(std::string_view);
 
 bool decode_in_pieces(std::string_view encoded, const std::function<bool(const command&)>& use) {
   const auto use_whole = [&] {
@@ -41,14 +67,8 @@ bool decode_in_pieces(std::string_view encoded, const std::function<bool(const c
   if (encoded.size() <= whole_command_bytes_max) return use_whole();
   try {
     command piece;
-    input_archive head{encoded};
-    format_version version{};
-    head& version;
-    if (version == command_format_version_author) head& piece.author& version;
-    if (version > command_format_version_newest) return false;
-    const auto level = level_of_format(version);
-    input_archive ar{encoded.substr(encoded.size() - head.remaining()), level};
-    ar& piece.session& piece.idempotency;
+    const auto [body, level] = read_head(encoded, piece);
+    input_archive ar{body, level};
     if (!next_holds<transaction, decltype(command::body)>(ar)) return use_whole();
     std::uint8_t alternative{};
     ar& alternative;

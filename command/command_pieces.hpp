@@ -21,4 +21,10 @@ inline constexpr std::size_t whole_command_bytes_max = 64 << 10;
 /// so it suits only questions about what a command might do.
 bool decode_in_pieces(std::string_view encoded, const std::function<bool(const command&)>& use);
 
+/// Whether the body of an encoded command is a `Body`, in whichever format version. Reads only the bytes
+/// before the body, so decode_command() may still refuse it. It exists for access_change and
+/// collection_change.
+template <class Body>
+bool has_body(std::string_view encoded);
+
 } // namespace troupe

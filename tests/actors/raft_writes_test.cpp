@@ -396,5 +396,16 @@ TEST_F(raft_writes_test, a_copy_that_was_refused_says_nothing_of_the_other_copy)
   EXPECT_EQ(n1.refusal_of(7), refusal_kind::outcome_unknown);
 }
 
+/// An author puts another format version in front of the command.
+TEST_F(raft_writes_test, access_control_is_not_turned_off_by_a_command_of_another_format_version) {
+  n1.ctx.level = n1.ctx.facts.level = feature_level_newest;
+  std::uint64_t id = 0;
+  for (const auto author : {anonymous_caller, member_caller}) {
+    accept(
+        {++id, 5'000, write_request{encode_command({{}, {}, access_change{switch_access{false}}, author})}});
+    EXPECT_EQ(n1.refusal_of(id), refusal_kind::not_possible);
+  }
+}
+
 } // namespace
 } // namespace troupe::test::raft_writes_tests

@@ -71,5 +71,23 @@ TEST(command_pieces, decoding_stops_on_request_and_fails_on_truncated_bytes) {
   EXPECT_FALSE(decode_in_pieces(half, [](const command&) { return true; }));
 }
 
+TEST(command_pieces, the_kind_of_a_command_is_found_in_every_format_version) {
+  std::vector<command> all{{{}, {}, access_change{remove_role{"r"}}},
+                           {session_stamp{session_id{1}, {}, {}}, {}, access_change{switch_access{false}}},
+                           {{}, idempotency_stamp{"key", 1, 2}, access_change{switch_access{true, "ada"}}},
+                           {{}, {}, collection_change{"a", std::nullopt}},
+                           {{}, {}, skip_to_revision{revision_t{7}}}};
+  append_to(all, samples::commands());
+  append_to(all, samples::model_commands());
+  for (auto& c : all)
+    for (const auto author : {anonymous_caller, member_caller}) {
+      c.author = author;
+      const auto bytes = encode_command(c);
+      EXPECT_EQ(has_body<access_change>(bytes.view()), std::holds_alternative<access_change>(c.body));
+      EXPECT_EQ(has_body<collection_change>(bytes.view()), std::holds_alternative<collection_change>(c.body));
+    }
+  EXPECT_FALSE(has_body<access_change>(""));
+}
+
 } // namespace
 } // namespace troupe::command_pieces_tests

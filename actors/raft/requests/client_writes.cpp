@@ -89,10 +89,11 @@ write_costs costs_of(const raft_context& ctx, std::string_view encoded) {
 
 /// The setting belongs to the node, so the state cannot check it.
 std::optional<refusal> why_access_stays_on(const raft_options& options, std::string_view command) {
-  if (!command.starts_with(static_cast<char>(command_format_version_level_15))) return std::nullopt;
+  if (!has_body<access_change>(command)) return std::nullopt;
   const auto decoded = decode_command(command);
   const auto* change = decoded ? std::get_if<access_change>(&decoded->body) : nullptr;
-  if (!change || *change != access_change{switch_access{false}}) return std::nullopt;
+  const auto* switched = change ? std::get_if<switch_access>(&change->what) : nullptr;
+  if (!switched || switched->on) return std::nullopt;
   if (!options.allow_auth_disable)
     return not_possible("access control stays on, unless allow_auth_disable in [etcd] is true");
   if (options.initial_token)

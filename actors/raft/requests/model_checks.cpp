@@ -51,7 +51,7 @@ std::optional<refusal> exposes_keys(const raft_context& ctx, const request& r) {
 }
 
 blob with_model(const raft_context& ctx, const blob& command) {
-  if (!command.view().starts_with(static_cast<char>(command_format_version_models))) return command;
+  if (!has_body<collection_change>(command.view())) return command;
   auto decoded = decode_command(command.view());
   auto* change = decoded ? std::get_if<collection_change>(&decoded->body) : nullptr;
   if (!change || !change->settings) return command;

@@ -17,7 +17,7 @@ namespace troupe::config {
 namespace {
 
 /// Keys that do not exist on purpose although users may look for them, and the reason.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 10> absent_on_purpose{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 14> absent_on_purpose{{
     {"sync", "an acknowledged write is always synced; there is no such switch"},
     {"fsync", "an acknowledged write is always synced; there is no such switch"},
     {"no_sync", "an acknowledged write is always synced; there is no such switch"},
@@ -31,6 +31,10 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 10> absent_o
     {"idempotency_keys", "bounds of idempotency keys are part of the command format, not a setting"},
     {"dimensions",
      "write dimension, and send_dimensions = true to ask the endpoint for vectors of that length"},
+    {"maker", "write provider"},
+    {"hnsw_links", "write hnsw_m"},
+    {"hnsw_build_breadth", "write hnsw_ef_construction"},
+    {"hnsw_search_breadth", "write hnsw_ef"},
     {"model_file",
      "its model, use-lite-en, has been removed; install troupe-model-minilm and delete this line, "
      "and all values are embedded again with all-MiniLM-L6-v2"},

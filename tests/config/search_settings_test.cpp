@@ -171,6 +171,7 @@ TEST(search_settings, mistakes_are_named) {
       {"[embedding]\ndocument_members.a = [[[[[[[[1]]]]]]]]\n", "more than 8 levels"},
       {"[embedding]\nprovider = \"builtin\"\nmodel_file = \"m\"\n",
        "c.toml:3: embedding.model_file: its model, use-lite-en, has been removed; install"},
+      {"[search]\nhnsw_links = 8\n", "c.toml:2: search.hnsw_links: write hnsw_m"},
       {"[embedding]\nmodel_dir = \"d\"\n", "embedding.model_dir: belongs to provider = \"builtin\""},
   };
   for (const auto& [text, problem] : cases)

@@ -234,6 +234,9 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   auto requests = decode_requests(payload);
   if (!requests) return spdlog::warn("client: dropped a batch: {}", requests.error().detail);
 
+  if (client->level < client_level_oldest && client->sent == 0)
+    spdlog::warn("client: refused a client that is older than troupe 0.6.0; upgrade it");
+
   request_batch out;
   std::vector<request> unchecked;
   const auto unchecked_before = s.unchecked_bytes;

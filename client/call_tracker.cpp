@@ -77,6 +77,14 @@ void call_tracker::node_answered(feature_level level, cluster_id cluster) {
   if (cluster) node_belongs_to(cluster);
 }
 
+void call_tracker::node_is_too_old(const std::string& why) {
+  calls_.each([&](open_call& c) {
+    if (c.request && c.link == link_ && c.changes_something())
+      --c.unresolved_attempts; // The node dropped it.
+    fail(c, c.unresolved_attempts ? failure_kind::outcome_unknown : failure_kind::unavailable, why);
+  });
+}
+
 void call_tracker::pause_if_without_cluster(const answer& to_status, std::int64_t now_ms) {
   if (!node_.awaits_cluster()) return;
   const auto* refused = std::get_if<refusal>(&to_status.body);

@@ -43,6 +43,8 @@ public:
   /// none. If it differs from cluster(), the session ends, writes that were sent fail, leases count as gone,
   /// and watches are answered as compacted.
   void node_answered(feature_level level, cluster_id cluster);
+  /// The node of link() is below client_level_oldest. All calls fail, since waiting would not help.
+  void node_is_too_old(const std::string& why);
   /// The last one that a node has named.
   cluster_id cluster() const { return node_.cluster(); }
   void receive(std::vector<answer> answers, std::int64_t now_ms);

@@ -226,34 +226,25 @@ void count_answers(self_pointer self, const client_answers& batch) {
   from->second.unacknowledged_bytes += batch.payload.size();
 }
 
-/// Gives up the links to this remote actor. The message for calls is `before`, its address, and `after`.
-void drop_links(self_pointer self, const caf::actor_addr& remote, const char* before, const char* after) {
-  auto& s = self->state;
-  std::erase_if(s.links, [&](const auto& numbered) {
-    const auto& [id, one] = numbered;
-    if (one.remote != remote) return false;
-    if (id == s.tracker.link()) {
-      s.book->failed(one.where, now_ms());
-      s.switch_wanted = false;
-    }
-    s.tracker.link_down(id, before + one.where.to_string() + after);
-    return true;
-  });
-}
-
 void take_answers(self_pointer self, std::string_view payload) {
   auto& s = self->state;
-  const auto sender = caf::actor_cast<caf::actor_addr>(self->current_sender());
   const auto cluster = take_cluster(payload);
-  if (!payload.empty() && level_of_answers(payload) < client_level_oldest)
-    return drop_links(self, sender, "the node at ",
-                      " is older than troupe 0.6.0; upgrade it, or use the client of its own release");
+  const auto current = s.links.find(s.tracker.link());
+  const bool is_current = current != s.links.end() &&
+                          current->second.remote == caf::actor_cast<caf::actor_addr>(self->current_sender());
+  if (is_current && !payload.empty() && level_of_answers(payload) < client_level_oldest) {
+    const auto why = "the node at " + current->second.where.to_string() +
+                     " is older than troupe 0.6.0; upgrade it, or use the client of its own release";
+    s.tracker.node_is_too_old(why);
+    s.book->failed(current->second.where, now_ms());
+    s.tracker.link_down(current->first, why);
+    s.links.erase(current);
+    return;
+  }
   auto answers = decode_answers(payload);
   // Treat an undecodable batch as lost; the calls end by their deadlines.
   if (!answers) return;
-  const auto current = s.links.find(s.tracker.link());
-  if (current != s.links.end() && current->second.remote == sender)
-    s.tracker.node_answered(level_of_answers(payload), cluster);
+  if (is_current) s.tracker.node_answered(level_of_answers(payload), cluster);
   s.tracker.receive(std::move(*answers), now_ms());
 }
 
@@ -306,8 +297,20 @@ void process(self_pointer self) {
 }
 
 void on_down(self_pointer self, const caf::down_msg& down) {
-  self->state.received.erase(down.source);
-  drop_links(self, down.source, "the connection to ", " was lost");
+  auto& s = self->state;
+  s.received.erase(down.source);
+  for (auto place = s.links.begin(); place != s.links.end();) {
+    if (place->second.remote != down.source) {
+      ++place;
+      continue;
+    }
+    if (place->first == s.tracker.link()) {
+      s.book->failed(place->second.where, now_ms());
+      s.switch_wanted = false;
+    }
+    s.tracker.link_down(place->first, "the connection to " + place->second.where.to_string() + " was lost");
+    place = s.links.erase(place);
+  }
   process(self);
 }
 

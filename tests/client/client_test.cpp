@@ -233,13 +233,14 @@ TEST_F(client_library, reports_the_last_error_when_no_node_answers) {
   EXPECT_EQ(waiting.put("k", "v").error().kind, failure_kind::outcome_unknown);
 }
 
-TEST_F(client_library, says_that_a_node_is_older_than_0_6) {
+TEST_F(client_library, says_at_once_that_a_node_is_older_than_0_6) {
   fake_node old{cluster, serve_all, 22};
-  client alone{{old.address()}, {.timeout = std::chrono::seconds(1), .tls = {}}};
-  const auto refused = alone.put("k", "v").error();
-  EXPECT_EQ(refused.kind, failure_kind::unavailable);
-  EXPECT_NE(refused.detail.find("is older than troupe 0.6.0; upgrade it"), std::string::npos)
-      << refused.detail;
+  client alone{{old.address()}, {.timeout = std::chrono::hours(1), .tls = {}}};
+  for (const auto& refused : {alone.put("k", "v").error(), alone.transfer().error()}) {
+    EXPECT_EQ(refused.kind, failure_kind::unavailable);
+    EXPECT_NE(refused.detail.find("is older than troupe 0.6.0; upgrade it"), std::string::npos)
+        << refused.detail;
+  }
 }
 
 TEST_F(client_library, refuses_arguments_that_cannot_work) {

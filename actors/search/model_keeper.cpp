@@ -61,6 +61,11 @@ bool model_keeper::must_keep(const embedding_model& now, std::int64_t now_ms) {
     spdlog::warn("embedding: the cluster's model is \"{}\", which this node does not know yet; nothing is "
                  "embedded until a node of the later version is the leader",
                  now.name);
+  else if (options_.model.provider == embedding_provider::none)
+    spdlog::error(
+        "embedding: the cluster has vectors of \"{}\" and this node has no model; they are kept and "
+        "nothing is embedded, unless [embedding] says replace = true{}",
+        now.name, options_.model_advice);
   else
     spdlog::error("embedding: the cluster has vectors of \"{}\" and this node's configuration file names "
                   "\"{}\"; they are kept and nothing is embedded, unless [embedding] says replace = true",

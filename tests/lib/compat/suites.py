@@ -73,7 +73,30 @@ SUITES = (
 )
 
 # Tests of the release that a deliberate break makes fail: (suite, test) -> words of the break's entry in CHANGELOG.md.
-CORRECTED = {}
+CORRECTED = {
+    **{(suite, "test_cli_help.py::test_the_examples_run_against_a_node"): "the setting `model_file`"
+       for suite in ("cli", "scripts")},
+    **{("scripts", test): "The refusal of invalid JSON shows the text" for test in (
+        "test_cli_import.py::test_lines_with_key_and_value_are_read_as_a_dump_by_default",
+        *(f"test_cli_files.py::test_a_mistake_is_named_with_its_place_in_the_file[{case}]"
+          for case in ("body", "body without indent", "array", "lines", "txn")))},
+    **{test: "The Python and JavaScript clients need nodes of 0.6.0 or later" for test in (
+        *(("python-unit", f"test_vectors.py::test_{name}") for name in (
+            "an_older_node_gets_vectors_as_lists_and_values_unchanged",
+            "a_retry_with_vectors_as_lists_keeps_its_idempotency_key",
+            "a_retry_returns_to_base64_if_its_idempotency_key_is_taken",
+            "a_lost_write_stays_unknown_if_an_older_node_refuses_the_retry")),
+        ("python-unit",
+         "test_search_options.py::test_collection_settings_work_with_an_older_node_that_lacks_the_new_ones"),
+        *(("javascript-new-library", f"vectors.test.mjs::{name}") for name in (
+            "reach an older node as lists, with the same idempotency key and values",
+            "are sent as base64 again if a lost write has taken the idempotency key",
+            "leave a lost write in doubt if an older node refuses them")),
+        *(("javascript-new-library", f"search_options.test.mjs::{name}") for name in (
+            "sends older nodes no new settings",
+            "ignores aroundLatLng with a warning for an index without points, and for an older node",
+            "searches the values of a facet itself if the node is older")))},
+}
 
 
 @dataclasses.dataclass

@@ -167,7 +167,10 @@ std::optional<lexeme> query_scanner::value(std::string_view stops) {
   if (ahead.at_ == begin) return std::nullopt;
   at_ = ahead.at_;
   for (int words = is_time() ? time_words_max : 0; words > 0 && ahead.skip_space(); --words) {
+    const auto next = ahead.at_;
     ahead.skip_bare(stops);
+    // An operator would pass for the abbreviation of a time zone.
+    if (const auto word = text_.substr(next, ahead.at_ - next); is_connective(word) || word == "TO") break;
     if (is_time()) at_ = ahead.at_;
   }
   return word_from(begin);

@@ -25,6 +25,20 @@ TEST(rfc3339, reads_what_databases_print) {
     EXPECT_EQ(parse_rfc3339(same), parse_rfc3339("2024-06-01T12:00:00Z")) << same;
 }
 
+TEST(rfc3339, reads_what_programming_languages_and_mail_print) {
+  for (const auto* same :
+       {"2024-06-01T14:00:00+02:00[Europe/Paris]", "2024-06-01T12:00Z[UTC][u-ca=hebrew]",
+        "2024-06-01 14:00:00 +0200 CEST", "2024-06-01 15:00:00 +0300 +03", "2024-06-01 14:00:00 GMT+02:00",
+        "2024-06-01 07:00 UTC-5", "2024-06-01 12:00:00 Z", "20240601T120000Z", "20240601T1400+0200",
+        "Sat, 1 Jun 2024 14:00:00 +0200", "Sat, 01 Jun 2024 12:00:00 GMT",
+        "Sat Jun 01 2024 14:00:00 GMT+0200 (Central European Summer Time)"})
+    EXPECT_EQ(parse_rfc3339(same), parse_rfc3339("2024-06-01T12:00:00Z")) << same;
+  for (const auto* bad : {"2024-06-01T14:00:00[Europe/Paris]", "2024-06-01T14:00:00+02:00[Europe",
+                          "20240601T120000", "2024-06-01 12:00Z was late", "Sat, 31 Jun 2024 12:00:00 GMT",
+                          "Sat, 01 Jux 2024 12:00:00 GMT", "Sat, 01 Jun 2024 12:00:00"})
+    EXPECT_FALSE(parse_rfc3339(bad)) << bad;
+}
+
 TEST(rfc3339, refuses_what_is_no_time) {
   for (auto* bad :
        {"", "2024", "2024-06", "2024-6-1", "2024-02-30", "2023-02-29", "2024-13-01", "2024-06-01T",

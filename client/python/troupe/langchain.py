@@ -82,7 +82,7 @@ class TroupeVectorStore(VectorStore):
             raise InvalidRequest(f"there are {len(texts)} texts, but {len(metadatas)} metadatas and {len(given)} ids")
         if not texts:
             return []
-        named = [_id_text(uuid.uuid4() if one is None else one) for one in given]
+        named = [_id_text(uuid.uuid4() if one is None or one == "" else one) for one in given]
         keys = self._keys(named)
         values = [{"text": text, "metadata": dict(metadata or {})} for text, metadata in zip(texts, metadatas)]
         for value in values:

@@ -11,6 +11,7 @@ import math
 import operator
 import re
 import sys
+import unicodedata
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
@@ -108,7 +109,9 @@ def _ordered(field: str, name: str, given: Any) -> Filter:
     def passes(value: Any) -> bool:
         return any(rank and rank[0] == kind and holds(rank[1], limit) for rank in map(_rank, _members(value, field)))
 
-    return Filter(f"{quoted(field)}{sign}{_literal(stored)}", passes)
+    # The node would take a number for a Unix time.
+    no_number = f" -{quoted(field)}>={-sys.float_info.max}" if kind == "time" else ""
+    return Filter(f"{quoted(field)}{sign}{_literal(stored)}{no_number}", passes)
 
 
 def _equal(field: str, given: Any) -> Filter:
@@ -119,21 +122,16 @@ def _equal(field: str, given: Any) -> Filter:
         return any(_same(one, given) for one in _members(value, field))
 
     if _is_comparable(given):
-        return Filter(f"{quoted(field)}={_literal(given)}", passes)
+        return Filter(_typed_equality(field, [given]), passes)
     elements = [*filter(_is_comparable, given)][:_NARROWING_ELEMENTS_MAX] if isinstance(given, list) else []
     return Filter(_all_of([_equal(field, one) for one in elements]).query, passes, is_exact=False)
 
 
 def _one_of(field: str, given: Collection[Any]) -> Filter:
     scalars = {_identity(one) for one in given if _is_comparable(one)}
-    literals = {_literal(one) for _, one in scalars}
-    query = f"{quoted(field)} IN [{', '.join(literals)}]"
-    # Unlike a=1, a IN [1] also finds the string "1".
-    unquoted = {one for one in literals if not one.startswith('"')}
-    if 0 < len(unquoted) <= _ALTERNATIVES_MAX:
-        strings = f"{quoted(field)} IN [{', '.join(literals - unquoted)}]"
-        query = " OR ".join([strings, *(f"{quoted(field)}={one}" for one in unquoted)])
-    is_exact = len(unquoted) <= _ALTERNATIVES_MAX
+    is_exact = sum(not isinstance(one, str) for _, one in scalars) <= _ALTERNATIVES_MAX
+    values = [one for _, one in scalars]
+    query = _typed_equality(field, values) if is_exact else _listed(field, values)
 
     def passes(value: Any) -> bool:
         return any(_is_comparable(one) and _identity(one) in scalars for one in _members(value, field))
@@ -142,6 +140,25 @@ def _one_of(field: str, given: Collection[Any]) -> Filter:
     found = _any_of([Filter(query, passes, is_exact), *others])
     # A long list of alternatives would be beyond the limits of a query.
     return found if all(one.is_exact for one in others) else Filter("*", found.passes, is_exact=False)
+
+
+def _listed(field: str, scalars: Iterable[Any]) -> str:
+    return f"{quoted(field)} IN [{', '.join(map(_literal, scalars))}]"
+
+
+def _typed_equality(field: str, scalars: Sequence[Any]) -> str:
+    """The query for one of these values. A plain a=1 would also find the string "1", and a=true the string "true"."""
+    name = quoted(field)
+    strings = [one for one in scalars if isinstance(one, str)]
+    truths = [_literal(one) for one in scalars if isinstance(one, bool)]
+    numbers = [one for one in scalars if not isinstance(one, (str, bool))]
+    ways = [f'({name}={one} -{name}="{one}")' for one in truths]
+    if numbers:
+        ranges = ", ".join(f"{_literal(one)} TO {_literal(one)}" for one in numbers)
+        ways.append(f"({_listed(field, numbers)} {name}:[{ranges}])")
+    if strings or not ways:
+        ways.append(_listed(field, strings))
+    return " OR ".join(ways)
 
 
 def _stored(given: Any) -> Any:
@@ -180,8 +197,8 @@ def _has_scalar(value: Any) -> bool:
 
 
 def _identity(scalar: Any) -> tuple[bool, Any]:
-    """In Python True equals 1, but not in JSON."""
-    return isinstance(scalar, bool), scalar
+    """In Python True equals 1, but not in JSON. Canonically equal strings are equal, as in the index."""
+    return isinstance(scalar, bool), unicodedata.normalize("NFC", scalar) if isinstance(scalar, str) else scalar
 
 
 def _same(one: Any, other: Any) -> bool:

@@ -84,12 +84,12 @@ def test_langchains_index_function_replaces_outdated_documents(store: TroupeVect
 
 
 def test_special_characters_work_in_ids_metadata_and_filters(store: TroupeVectorStore) -> None:
-    texts = [*AWKWARD, ""]
-    store.add_texts(["x"] * len(texts), [{"v": text, f"{text}!": 1} for text in texts], ids=texts)
-    assert ids(store.get_by_ids(texts)) == texts
-    for text in texts:
+    texts, names = [*AWKWARD, ""], [*AWKWARD, "empty"]
+    store.add_texts(["x"] * len(texts), [{"v": text, f"{text}!": 1} for text in texts], ids=names)
+    assert ids(store.get_by_ids(names)) == names
+    for text, name in zip(texts, names, strict=True):
         for filter in ({"v": text}, {"v": {"$in": [text, "other"]}}, {f"{text}!": 1}):
-            assert ids(store.similarity_search("x", filter=filter)) == [text], filter
+            assert ids(store.similarity_search("x", filter=filter)) == [name], filter
 
 
 @pytest.mark.parametrize("filter, found", [
@@ -137,7 +137,10 @@ def test_delete_by_filter_includes_documents_too_large_for_the_index(store: Trou
     ({"u": 2**70 + 1}, {"u": 2**70}, {"u": 2**70}),
     ({"u": [1, "1"]}, {"u": "1"}, {"u": {"$nin": [1]}}),
     ({"u": "1"}, {"u": [1, "1"]}, {"u": {"$in": [*range(100)]}}),
-], ids=["wide", "large", "mixed", "many"])
+    ({"u": "true"}, {"u": True}, {"u": True}),
+    ({"u": ["1", 0, 2]}, {"u": 1}, {"u": 1}),
+    ({"u": 1_800_000_000}, {"u": "2025-01-01"}, {"u": {"$gt": "2024-01-01"}}),
+], ids=["wide", "large", "mixed", "many", "boolean", "number", "time"])
 def test_delete_by_filter_is_exact(store: TroupeVectorStore, kept: Any, deleted: Any, filter: Any) -> None:
     store.add_texts(["x", "y"], [kept, deleted], ids=["kept", "deleted"])
     with pytest.raises(InvalidRequest, match="no document has the field 'v'"):
@@ -154,6 +157,11 @@ def test_ids_may_be_numbers_and_uuids(store: TroupeVectorStore) -> None:
     assert store.delete(given) and store.similarity_search("x") == []
     with pytest.raises(InvalidRequest, match="whole numbers"):
         store.add_texts(["x"], ids=[1.5])
+
+
+def test_documents_with_an_empty_id_do_not_replace_each_other(store: TroupeVectorStore) -> None:
+    given = store.add_documents([Document("x", id=""), Document("y", id=""), Document("z", id="z")])
+    assert [one.page_content for one in store.get_by_ids(given)] == ["x", "y", "z"]
 
 
 def test_a_threshold_leaves_out_lower_scores(store: TroupeVectorStore) -> None:

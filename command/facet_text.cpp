@@ -41,8 +41,8 @@ std::string operand_text(const facet_value& v) {
   return as_it_is ? v.value : as_literal(v.value);
 }
 
-std::string filter_text(std::string_view field, const facet_value& v) {
-  return (is_plain(field) ? std::string{field} : as_literal(field)) + '=' + operand_text(v);
+std::string filter_text(std::string_view field, const facet_value& v, std::string_view sign) {
+  return (is_plain(field) ? std::string{field} : as_literal(field)).append(sign) + operand_text(v);
 }
 
 } // namespace troupe

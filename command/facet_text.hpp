@@ -14,6 +14,6 @@ std::string operand_text(const facet_value& v);
 
 /// The filter for this value of a field: `"in stock"=true`. A search with this filter beside its own finds as
 /// many documents as the facet has counted.
-std::string filter_text(std::string_view field, const facet_value& v);
+std::string filter_text(std::string_view field, const facet_value& v, std::string_view sign = "=");
 
 } // namespace troupe

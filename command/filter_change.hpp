@@ -17,7 +17,7 @@ struct filter_selection {
   std::string filter;
   bool dry_run = false; ///< only count
   /// This refuses a filter that matches words, and skips the values that are no JSON objects.
-  bool strict = false;
+  bool strict = true;
 };
 
 struct filter_progress {

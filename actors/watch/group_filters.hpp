@@ -23,6 +23,10 @@ public:
 
   /// Parses the filter of a new group; no event passes it before want_from(). Fails if the text is no filter.
   result<group_filter> parse(const std::string& text);
+  /// Fails if the settings of a collection keep the filter from judging some of these keys.
+  result<void> check_fields(std::string_view text, const key_ranges::range& keys) const {
+    return filters_.check_fields(text, keys);
+  }
   /// Makes the filter apply to the events from the revision `from` on, unless it does already. It then gets a
   /// new number, because the stored verdicts on earlier events lack it. Call it before a watch of its group
   /// reads those events.

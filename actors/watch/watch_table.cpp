@@ -157,12 +157,17 @@ bool watch_table::add(const routed_watch& w) {
   // The first revision is 1.
   waiting_watch watch{w.sink,          w.id, std::max(*r.from, revision_t{1}), w.due, r.wait, w.caller,
                       w.without_leader};
+  const auto refuse = [&](const error& why) {
+    answer_(watch, {watch_outcome::bad_filter, {}, {}, "invalid filter: " + why.detail});
+    return true;
+  };
+  // A known group is checked too, because the collections may have changed.
+  if (!r.filter.empty())
+    if (const auto checked = filters_.check_fields(r.filter, {r.start, r.end}); !checked)
+      return refuse(checked.error());
   const auto group =
       known == groups_.end() ? make_group(std::move(what)) : result<watch_group*>{&known->second};
-  if (!group) {
-    answer_(watch, {watch_outcome::bad_filter, {}, {}, "invalid filter: " + group.error().detail});
-    return true;
-  }
+  if (!group) return refuse(group.error());
   if (auto& filter = (*group)->filter) filters_.want_from(*filter, watch.from);
   ++size_;
   ++(*group)->watches;

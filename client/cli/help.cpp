@@ -59,7 +59,7 @@ constexpr command_help command_helps[]{
   # Set one field and remove another
   $ troupe patch users/1 '{"born":1815,"city":null}'
   # Count the values that a patch by filter would change
-  $ troupe patch --prefix users/ --filter 'born<1900' '{"historic":true}' --strict --dry-run)sh"},
+  $ troupe patch --prefix users/ --filter 'born<1900' '{"historic":true}' --dry-run)sh"},
     {"del", keys_group, R"sh(
   # Delete one key
   $ troupe del app/db/host

@@ -15,10 +15,15 @@ CLI::Option* add_filter_options(CLI::App& command, filter_selection& selected) {
       ->needs(filter);
   command.add_flag("--dry-run", selected.dry_run, "with --filter: only count the values, and name the first")
       ->needs(filter);
+  auto* strict = command.add_flag(
+      "--strict", selected.strict,
+      "with --filter: refuse to match words, and skip values that are no JSON objects (the default)");
+  strict->needs(filter);
   command
-      .add_flag("--strict", selected.strict,
-                "with --filter: refuse to match words, and skip values that are no JSON objects")
-      ->needs(filter);
+      .add_flag_callback(
+          "--no-strict", [&selected] { selected.strict = false; }, "with --filter: turn --strict off")
+      ->needs(filter)
+      ->excludes(strict);
   return filter;
 }
 

@@ -51,7 +51,7 @@ result<filter_call> read_filter_call(json_node& root, bool patches, const std::s
     if ((*found)[flag] != nullptr && (*found)[flag]->tag != json_node::kind::boolean)
       return wrong(std::string{names[flag]}, "must be true or false");
   const bool dry_run = (*found)[1] != nullptr && (*found)[1]->truth;
-  const bool strict = (*found)[2] != nullptr && (*found)[2]->truth;
+  const bool strict = (*found)[2] == nullptr || (*found)[2]->truth;
   // The others are as in a search.
   json_node others;
   others.tag = json_node::kind::object;

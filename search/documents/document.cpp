@@ -1,6 +1,7 @@
 #include "search/documents/document.hpp"
 
 #include "base/utf8.hpp"
+#include "search/documents/canonical_text.hpp"
 #include "search/documents/json_scanner.hpp"
 
 #include <absl/container/btree_set.h>
@@ -22,10 +23,10 @@ public:
     if (!admits(path)) return;
     if (!value.empty() && has_room(out_.texts))
       out_.texts.push_back({std::string{path}, std::string{value}, false, has_codes(path)});
-    if (value.size() <= keyword_bytes_max)
-      add({std::string{path}, field_fact::type::keyword, 0, std::string{value}});
-    else
-      add({std::string{path}, field_fact::type::long_string, 0, {}});
+    if (value.size() <= nfc_shrinkage_max * keyword_bytes_max)
+      if (auto keyword = to_nfc(value); keyword.size() <= keyword_bytes_max)
+        return add({std::string{path}, field_fact::type::keyword, 0, std::move(keyword)});
+    add({std::string{path}, field_fact::type::long_string, 0, {}});
   }
   void on_number(std::string_view path, json_number value) override {
     if (!admits(path)) return;

@@ -46,7 +46,7 @@ struct field_fact {
   std::string field;
   type tag = type::keyword;
   json_number number;  ///< of a number; 0 or 1 of a boolean
-  std::string keyword; ///< of a keyword: the whole string, at most keyword_bytes_max bytes
+  std::string keyword; ///< of a keyword: the whole string in NFC, at most keyword_bytes_max bytes
 
   friend bool operator==(const field_fact&, const field_fact&) = default;
 };

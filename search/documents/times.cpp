@@ -15,10 +15,16 @@ std::optional<std::int64_t> time_of(std::string_view text) {
   return microseconds ? std::optional{*microseconds / 1000} : std::nullopt;
 }
 
-std::int64_t time_of(double number) {
+double microseconds_of(double number) {
   const auto size = std::abs(number);
-  const auto ms = size < 1e11 ? number * 1e3 : size < 1e14 ? number : number / (size < 1e17 ? 1e3 : 1e6);
-  return std::llround(std::clamp(ms, -1e14, 1e14));
+  return std::round(size < 1e11   ? number * 1e6
+                    : size < 1e14 ? number * 1e3
+                    : size < 1e17 ? number
+                                  : number / 1e3);
+}
+
+std::int64_t time_of(double number) {
+  return std::llround(std::clamp(microseconds_of(number) / 1e3, -1e14, 1e14));
 }
 
 std::optional<std::int64_t> duration_of(std::string_view text) {

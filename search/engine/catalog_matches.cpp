@@ -5,6 +5,7 @@
 #include "search/engine/catalog_selection.hpp"
 #include "search/engine/change_check.hpp"
 #include "search/engine/change_matches.hpp"
+#include "search/engine/unsearched_fields.hpp"
 
 #include <algorithm>
 
@@ -74,6 +75,7 @@ search_result list_matches(const catalog& from, const search_request& request, c
   if (!keys) return bad_search("collection", "there is no collection " + quoted_key(request.collection));
   if (keys->ranges().size() != 1)
     return bad_search(scope, "these keys are not in the collection, or not readable");
+  if (auto wrong = unsearched_field_in(request, from.table(), *keys)) return *std::move(wrong);
   if (!is_settled_for(from, *keys))
     return failed_search(search_outcome::not_yet, "the index is being rebuilt");
   auto rest = keys->ranges().front();
@@ -103,7 +105,7 @@ search_result list_matches(const catalog& from, const search_request& request, c
   const auto plan = plan_change({source.index->indexes(), request, or_null(source.readable), space});
   if (!plan) return plan.error();
   auto out = page_of_matches(*plan, rest);
-  out.warnings.insert(out.warnings.begin(), checked.warnings.begin(), checked.warnings.end());
+  out.warnings = std::move(checked.warnings);
   if (goes_on && out.cursor.empty()) out.cursor = border;
   out.now_ms = request.now_ms;
   return out;

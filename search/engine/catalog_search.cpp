@@ -8,6 +8,7 @@
 #include "search/engine/merged_counts.hpp"
 #include "search/engine/search_context.hpp"
 #include "search/engine/search_plan.hpp"
+#include "search/engine/unsearched_fields.hpp"
 #include "search/engine/workspace.hpp"
 
 #include <algorithm>
@@ -112,6 +113,7 @@ search_result search_in(const catalog& from, const search_request& request, cons
     if (auto wrong = problem_with_collection(*named, request.mode == search_mode::semantic))
       return *std::move(wrong);
   if (auto wrong = problem_with_places(request, from.table(), *keys)) return *std::move(wrong);
+  if (auto wrong = unsearched_field_in(request, from.table(), *keys)) return *std::move(wrong);
   auto choice = model_for(from, request, readable);
   if (choice.refusal) return *std::move(choice.refusal);
   if (const auto bytes = request.filter.size();

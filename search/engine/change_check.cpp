@@ -31,6 +31,10 @@ search_result refusal_for_warning(std::string_view warning) {
   return bad_search("filter", std::string{warning});
 }
 
+/// Every refusal of a strict change ends so.
+constexpr const char* unless_meant =
+    ". To go on with the filter as it is, turn strict off (strict: false, --no-strict)";
+
 std::string match_of_words(const query_node& n) {
   if (n.field.empty())
     return "a text without a field matches words in any form and in all fields; to compare a whole value, "
@@ -56,7 +60,7 @@ bool joins_conditions(std::string_view word) {
 or_refusal<search_plan> plan_change(const search_context& c) {
   search_plan plan{c, {}, {}, {}, {}};
   c.pacing.spend(20 * c.request.filter.size());
-  auto read = parse_whole_filter(c.request.filter, c.words(), plan.filter.words, c.request.now_ms);
+  auto read = parse_whole_filter(c.request.filter, c.words(), c.request.now_ms);
   if (const auto* wrong = std::get_if<query_problem>(&read))
     return bad_search("filter", wrong->detail, wrong->begin, wrong->end);
   plan.query.tree.emplace();
@@ -64,13 +68,12 @@ or_refusal<search_plan> plan_change(const search_context& c) {
   if (!has_condition(filter) && ascii::trimmed(c.request.filter) != "*")
     return bad_search("filter", "it has no condition; * stands for all values");
   if (const auto* words = find_node(filter, matches_words); words != nullptr && c.request.strict)
-    return bad_search("filter", "a strict change allows only comparisons, but " + match_of_words(*words),
+    return bad_search("filter",
+                      "a change allows only comparisons, but " + match_of_words(*words) + unless_meant,
                       words->begin, words->end);
   if (find_node(filter, may_be_cut) != nullptr)
     return bad_search("filter", "words are compared by their first " + std::to_string(term_bytes_max) +
                                     " bytes only; compare the whole string, as in name=\"text\"");
-  if (const auto warnings = collection_warnings(plan, false); !warnings.empty())
-    return refusal_for_warning(warnings.front());
   return plan;
 }
 
@@ -83,8 +86,7 @@ void change_check::add(const engine_indexes& index, const key_ranges* readable, 
   search_result found;
   found.warnings = filter_mistakes(*plan);
   mistakes_.add(found, plan->pacing);
-  filter_.tree = std::move(plan->filter.tree);
-  filter_.words = std::move(plan->filter.words);
+  filter_ = std::move(plan->filter.tree);
   const search_context range{index, request_, &keys, space_};
   fields_.push_back(range.known());
   values_.add(range.inverted(), range.view()->visible());
@@ -103,7 +105,7 @@ void change_check::warn(const std::string& text) {
 
 void change_check::doubt(const std::string& text, const query_node& at) {
   if (request_.strict && doubt_.code == search_outcome::ok)
-    doubt_ = bad_search("filter", text, at.begin, at.end);
+    doubt_ = bad_search("filter", text + unless_meant, at.begin, at.end);
   warn(text);
 }
 
@@ -152,11 +154,16 @@ void change_check::check_leaves(const query_node& n, bool negated) {
     check_string(n, negated != (n.op == query_node::comparison::not_equal));
   const auto has = values_.types_of(n.field);
   if (matches_words(n) && (n.field.empty() || has.string || has.text)) warn(match_of_words(n));
-  if (!negated) return;
   const auto has_field = [&](const known_fields& known) { return known.contains_path(n.field); };
   if (!n.field.empty() && !n.continues_list && has == field_types{} &&
-      std::ranges::none_of(fields_, has_field))
-    doubt("none of these values has the field " + quoted_key(n.field) + ", so it excludes nothing", n);
+      std::ranges::none_of(fields_, has_field)) {
+    const auto text = "none of these values has the field " + quoted_key(n.field);
+    if (negated)
+      doubt(text + ", so it excludes nothing", n);
+    else
+      warn(text);
+  }
+  if (!negated) return;
   if (n.implied && (n.text == "undefined" || n.text == "None"))
     doubt(n.text +
               " is read as null, but may be left by a variable without a value; write null if that is meant",
@@ -166,9 +173,9 @@ void change_check::check_leaves(const query_node& n, bool negated) {
 }
 
 search_result change_check::verdict() {
-  if (out_.code != search_outcome::ok || !filter_.tree) return out_;
-  check_leaves(*filter_.tree, false);
-  for (const auto& one : misspelt_comparisons(*filter_.tree, values_, scrutiny::of_change)) {
+  if (out_.code != search_outcome::ok || !filter_) return out_;
+  check_leaves(*filter_, false);
+  for (const auto& one : misspelt_comparisons(*filter_, values_, scrutiny::of_change)) {
     using enum misspelt_comparison::cause;
     if (one.why == quotes || (one.widens && one.why == type))
       refuse(one.text, *one.node);
@@ -180,11 +187,6 @@ search_result change_check::verdict() {
   if (out_.code != search_outcome::ok) return out_;
   if (const auto common = mistakes_.sum().warnings; !common.empty())
     return refusal_for_warning(common.front());
-  for (const auto& word : filter_.words)
-    if (const auto name = word.substr(0, word.size() - (word.ends_with(':') ? 1 : 0));
-        values_.has_field(name))
-      return bad_search("filter", "the field " + quoted_key(name) + " lacks a value; write " +
-                                      filter_text(name, {"VALUE"}));
   return doubt_.code == search_outcome::ok ? out_ : doubt_;
 }
 

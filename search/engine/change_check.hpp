@@ -12,9 +12,8 @@ namespace troupe::search {
 
 /// Parses the filter for one engine; it is called again for each page. Unlike in prepare(), the meaning of
 /// the filter depends neither on rules nor on the values that are left, and it is not evaluated yet. Refuses
-/// a filter that is malformed, has no condition (except `*`), has words too long to be compared whole, looks
-/// for any words in a strict change, or gets one of collection_warnings(), as for words in a field that is
-/// not searched. Precondition: there is a text index.
+/// a filter that is malformed, has no condition (except `*`), has words too long to be compared whole, or
+/// looks for any words in a strict change. Precondition: there is a text index.
 or_refusal<search_plan> plan_change(const search_context& c);
 
 /// Compares the filter with the values, before the first of them is changed. The arguments of the constructor
@@ -54,7 +53,7 @@ private:
   merged_counts mistakes_;           ///< keeps the filter_mistakes() that all engines report
   field_values values_;              ///< the values in the range, of all engines
   std::vector<known_fields> fields_; ///< the fields in the range, for each engine
-  planned_filter filter_;            ///< as the last engine parsed it; engines differ only in their words
+  std::optional<query_node> filter_; ///< as the last engine parsed it; engines differ only in their words
   search_result out_;                ///< the first refusal, or the warnings so far
   search_result doubt_; ///< the refusal of doubt(); used last, because the others have better advice
 };

@@ -6,9 +6,8 @@ namespace troupe::search {
 
 /// Lists the first values of a range that pass the filter of a change, in the order of their keys. The page
 /// ends at the limit of the request, or when 512 KiB of keys and values have been checked. The cursor is the
-/// key at which the list goes on, or empty at the end of the range. The result has no total and no scores,
-/// and may warn of ranges over arrays: a value is left out if it passes only because different elements meet
-/// the two ends of a range such as `39 TO 41`. The plan comes from plan_change().
+/// key at which the list goes on, or empty at the end of the range. The result has no total and no scores.
+/// The plan comes from plan_change().
 search_result page_of_matches(const search_plan& plan, const key_ranges::range& keys);
 
 } // namespace troupe::search

@@ -32,6 +32,7 @@ std::string analysis_of_sample(analyzer& words) {
   constexpr std::string_view sample =
       R"({"title":"The runners' CAFÉS, naïvely: don't e-mail O'Neil@example.org/report.pdf",)"
       R"("code":["camelCase snake_case C++ 3.14 1,000 v2.0 4070ti","ﬁ Ａ İı Straße Häuser ёлки Σοφός"],)"
+      R"("decomposed":"Zu\u0308rich",)"
       R"("other":{"scripts":"東京都 한국어 ภาษาไทย الكتاب שָׁלוֹם हिन्दी 👍🏽","n":4070,"x":-1.5,"b":true}})";
   const auto content = extract({"", sample, media_type::json, {}});
   fingerprint print;

@@ -62,14 +62,24 @@ void merged_counts::keep_common_warnings(const std::vector<std::string>& given) 
 }
 
 search_result merged_counts::sum() const {
+  using kind = facet_value::type;
   search_result out;
   out.total = total_;
   out.counts_cut = is_cut_;
   if (warnings_) out.warnings = *warnings_;
   for (std::size_t i = 0; i < facets_.size(); ++i) {
     std::vector<facet_value> values;
-    for (const auto& [value, count] : facets_[i].counts)
-      values.push_back({value.second, count, value.first});
+    const auto& counts = facets_[i].counts;
+    for (const auto& [value, count] : counts) {
+      // As in one engine, "20" counts as the number if that occurs too.
+      const auto& [tag, text] = value;
+      if (tag != kind::string) {
+        const auto spelt = counts.find({kind::string, text});
+        values.push_back({text, count + (spelt != counts.end() ? spelt->second : 0), tag});
+      } else if (!counts.contains({kind::number, text}) && !counts.contains({kind::boolean, text})) {
+        values.push_back({text, count, tag});
+      }
+    }
     const auto listed = std::min<std::size_t>(values.size(), request_.facets[i].limit);
     std::partial_sort(values.begin(), values.begin() + static_cast<std::ptrdiff_t>(listed), values.end(),
                       is_listed_before);

@@ -6,6 +6,7 @@
 #include "command/check_search.hpp"
 #include "command/facet_text.hpp"
 #include "command/key_ranges.hpp"
+#include "search/text/columns/fact_comparison.hpp"
 #include "search/words/query_scanner.hpp"
 
 #include <unicode/uchar.h>
@@ -45,9 +46,7 @@ facet_value compared_operand(const query_node& n) {
 
 std::string comparison_with(const query_node& n, const facet_value& operand) {
   constexpr std::array signs{"=", "!=", "<", "<=", ">", ">="};
-  auto text = filter_text(n.field, operand);
-  return text.replace(text.size() - operand_text(operand).size() - 1, 1,
-                      signs.at(static_cast<std::size_t>(n.op)));
+  return filter_text(n.field, operand, signs.at(static_cast<std::size_t>(n.op)));
 }
 
 std::string listed_types(const field_types& has) {
@@ -102,16 +101,22 @@ private:
 
   bool has_type_of(const query_node& n) {
     const auto has = values_.types_of(n.field);
-    if (n.tag == kind::time && is_ordered(n)) {
-      if (n.text.empty() && has.number) return true;
-      // A search that has to give up does not know that there is no time.
+    if (((n.tag == kind::number || n.tag == kind::time) && has.number) ||
+        (n.tag == kind::boolean && has.boolean))
+      return true;
+    // A search that has to give up does not know that there is no such string.
+    const auto has_string_that = [&](const auto& fits) {
       auto left = strings_max();
-      return values_.find_string(n.field, left, [&](auto text) { return parse_rfc3339(text) || --left == 0; })
+      return values_.find_string(n.field, left, [&](auto text) { return fits(text) || --left == 0; })
           .has_value();
-    }
+    };
+    if (n.tag == kind::time && is_ordered(n))
+      return has_string_that([](std::string_view text) { return parse_rfc3339(text).has_value(); });
+    if (n.op == sign::not_equal && n.tag != kind::keyword && has.string)
+      return has_string_that(
+          [&](std::string_view text) { return text == n.text || differs_from_string(n, text); });
     const bool takes_strings = n.tag == kind::keyword || !n.text.empty() || n.implied;
-    return (takes_strings && (has.string || has.text)) || (n.tag == kind::number && has.number) ||
-           (n.tag == kind::boolean && has.boolean);
+    return takes_strings && (has.string || has.text);
   }
 
   /// A program that does not know the type writes `id=1 OR id="1"`.

@@ -118,17 +118,6 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   return out;
 }
 
-/// `value is null` is three words if no value has such a field. The parser has marked them with its name.
-void drop_conditions_without_field(query_node& filter, const known_fields& known) {
-  if (filter.tag == query_node::type::any_of) {
-    const auto& words = filter.children.back();
-    if (words.tag == query_node::type::all_of && !words.text.empty() && !known.contains_path(words.text))
-      filter.children.erase(filter.children.begin());
-  }
-  for (auto& child : filter.children)
-    drop_conditions_without_field(child, known);
-}
-
 /// The tree stays only for warnings, which may scan a column for each value. Returns the room that is left.
 std::size_t shorten_lists(query_node& filter, std::size_t room) {
   auto& all = filter.children;
@@ -225,10 +214,9 @@ or_refusal<planned_filter> plan_filter(const search_context& c, const planned_qu
   auto out = plan_keys(c);
   if (!c.request.filter.empty()) {
     c.pacing.spend(20 * c.request.filter.size());
-    auto read = parse_search_filter(c.request.filter, c.words(), out.words, c.request.now_ms);
+    auto read = parse_search_filter(c.request.filter, c.words(), c.request.now_ms);
     if (const auto* wrong = std::get_if<query_problem>(&read)) return bad_syntax("filter", *wrong);
     out.tree = std::get<query_node>(std::move(read));
-    drop_conditions_without_field(*out.tree, c.known());
     out.filtered = c.index.text->slots_matching(c.matching(*out.tree, out.passing()));
     shorten_lists(*out.tree, query_nodes_max);
   }
@@ -295,7 +283,7 @@ or_refusal<planned_boosts> plan_boosts(const search_context& c, const planned_fi
           out.factors->add_distance(written, *filter.places, boost.weight, decay->half, *c.request.near);
         continue;
       }
-      auto condition = parse_filter(boost.condition, c.words(), c.request.now_ms);
+      auto condition = parse_boost_condition(boost.condition, c.words(), c.request.now_ms);
       if (const auto* wrong = std::get_if<query_problem>(&condition)) {
         if (is_asked) return bad_search("boost", quoted_key(written) + ": " + wrong->detail);
         continue;

@@ -1,10 +1,8 @@
 // Warnings about names in a search that were probably meant otherwise.
 
-#include "base/ascii.hpp"
 #include "base/utf8.hpp"
 #include "search/engine/misspelt_comparisons.hpp"
 #include "search/engine/warnings.hpp"
-#include "search/words/query_lexer.hpp"
 #include "search/words/query_scanner.hpp"
 
 #include <algorithm>
@@ -20,8 +18,8 @@ std::string shown(std::string_view name) {
   return '"' + std::string{cut_utf8(name, field_bytes_max)} + '"';
 }
 
-bool names_a_field(const query_node& tree) {
-  return !tree.field.empty() || std::ranges::any_of(tree.children, names_a_field);
+bool has_negation(const query_node& tree) {
+  return find_node(tree, [](const query_node& n) { return n.negated; }) != nullptr;
 }
 
 class warning_list {
@@ -50,46 +48,23 @@ public:
       check_fields(part, child);
   }
 
-  /// `in_stock`, `price gt 5` and `colour=red or blue` are valid filters that look for words.
-  void check_word(const std::string& word) {
-    if (!is_first("word", word)) return;
-    const auto begin = "filter: " + shown(word) + " is looked for as a word; ";
-    if (is_connective(word))
-      out_.push_back(begin + "as an operator it is written in capitals");
-    else if (known_.contains(word))
-      out_.push_back(begin + "for the field write " + word + "=VALUE or has:" + word);
-    else if (word.starts_with('!') && is_field_name(word.substr(1)))
-      out_.push_back(begin + "write name=false for a boolean, -has:name for a missing field, and -word to "
-                             "exclude a word");
+  /// Does the same, but passes over an alternative such as `cc=x` in `from=x OR cc=x`. An unknown field
+  /// there can only make the filter match fewer values.
+  void check_needed_fields(const query_node& tree) {
+    if (tree.negated || tree.children.empty()) return check_fields("filter", tree);
+    const bool has_known_alternative =
+        tree.tag == query_node::type::any_of &&
+        std::ranges::any_of(tree.children, [&](const query_node& one) { return knows_fields_of(one); });
+    for (const auto& child : tree.children)
+      if (!has_known_alternative || has_negation(child)) check_needed_fields(child);
   }
 
-  /// `where price>5 limit 1`
-  void check_clauses(const std::vector<std::string>& words) {
-    for (std::size_t i = 0; i < words.size(); ++i) {
-      const auto is = [&](std::size_t at, std::string_view clause) {
-        return at < words.size() && ascii::equal_ignoring_case(words[at], clause);
-      };
-      const bool is_clause =
-          is(i, "where") || is(i, "limit") || is(i, "offset") || (is(i, "order") && is(i + 1, "by"));
-      if (is_clause && is_first("clause", {}))
-        out_.push_back("filter: " + shown(words[i]) +
-                       " is looked for as a word; a filter has only conditions, such as price<20 colour=red, "
-                       "and sort, limit and offset are parameters of their own");
-    }
-  }
-
-  /// `colour=red|blue`, `name=Spi*`, and `value is null` without its condition. finds(node): whether a
-  /// readable value matches.
+  /// `colour="red|blue"`, `name="Spi*"` and `year<now`. finds(node): whether a readable value matches.
   template <class Finds>
   void check_conditions(const query_node& tree, const Finds& finds, bool with_strings) {
-    if (tree.tag == query_node::type::any_of && tree.children.size() == 1 &&
-        is_first("words", tree.children.front().text))
-      out_.push_back("filter: " + shown(tree.children.front().text) +
-                     " and what follows are looked for as words; a condition is written in capitals, as in "
-                     "name IS NULL");
     for (const auto& child : tree.children)
       check_conditions(child, finds, with_strings);
-    if (tree.tag == query_node::type::time && tree.text.empty()) check_unix_times(tree.field, finds);
+    if (tree.tag == query_node::type::time) check_unix_times(tree.field, finds);
     const auto advice = tree.tag == query_node::type::keyword ? advice_for_string(tree.text) : "";
     if (advice.empty() || !with_strings) return;
     auto equal = tree;
@@ -113,13 +88,18 @@ public:
     };
     if (!has_above(1e8) && has_above(0) && is_first("time", field))
       out_.push_back("filter: the numbers in " + shown(field) +
-                     " are compared with now as Unix times, and all are before 1974");
+                     " are compared as Unix times, and all are before 1974");
   }
 
   void add(std::string text) { out_.push_back(std::move(text)); }
   std::vector<std::string> take() { return std::move(out_); }
 
 private:
+  bool knows_fields_of(const query_node& tree) const {
+    return (tree.field.empty() || known_.contains_path(tree.field)) &&
+           std::ranges::all_of(tree.children, [&](const query_node& one) { return knows_fields_of(one); });
+  }
+
   bool is_first(std::string_view part, std::string_view name) {
     const std::pair one{part, name};
     if (out_.size() == search_warnings_max || std::ranges::find(seen_, one) != seen_.end()) return false;
@@ -133,9 +113,6 @@ private:
 };
 
 void check_filter_syntax(const search_plan& p, warning_list& list, bool with_strings) {
-  for (const auto& word : p.filter.words)
-    list.check_word(word);
-  if (names_a_field(*p.filter.tree)) list.check_clauses(p.filter.words);
   list.check_conditions(
       *p.filter.tree,
       [&](const query_node& wanted) { return p.index.text->matches_at_least(p.matching(wanted), 1); },
@@ -154,7 +131,7 @@ std::string_view advice_for_string(std::string_view text) {
 
 std::vector<std::string> filter_mistakes(const search_plan& p) {
   warning_list list{p.known()};
-  list.check_fields("filter", p.filter.tree.value());
+  list.check_needed_fields(p.filter.tree.value());
   check_filter_syntax(p, list, false);
   return list.take();
 }

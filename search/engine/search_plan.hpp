@@ -40,7 +40,6 @@ struct planned_filter {
   std::vector<doc_id> pinned;         ///< in the order of the rules; all are in passing()
   std::optional<field_places> places; ///< the geographic points in the field of search_request::near
   std::optional<query_node> tree;     ///< search_request::filter, parsed
-  std::vector<std::string> words;     ///< the words in `tree` that have no field, for warnings
   std::optional<doc_id> liked; ///< the document of search_request::like; never a hit, even if in a set above
 
   /// Returns the slots that may be hits, or null if all readable ones may.

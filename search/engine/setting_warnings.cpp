@@ -81,12 +81,9 @@ std::vector<std::string> collection_warnings(const search_plan& p, bool found_no
       warn("q", "no value has the searched field " + quoted_key(name) +
                     (remedy.empty() ? "; correct the collection's fields" : remedy));
   }
-  if (has_words && request.syntax == search_syntax::query)
-    check_word_fields("q", *p.query.tree, check_searched);
   if (has_words && request.syntax == search_syntax::plain)
     for (const auto& field : names_before_colons(request.query))
       check_searched("q", field);
-  if (p.filter.tree) check_word_fields("filter", *p.filter.tree, check_searched);
   for (const auto& boost : p.boosts.asked)
     check_word_fields("boost", boost, check_searched);
   for (const auto& field : p.fields)
@@ -136,7 +133,7 @@ std::vector<std::string> setting_warnings(const engine_indexes& index, const key
     if (!boost.field.empty()) check("boost", boost.field);
     if (const auto wrong = known.problem_of_boosted(boost.field); !boost.field.empty() && !wrong.empty())
       out.push_back("boost: " + wrong);
-    const auto condition = parse_filter(boost.condition, c.words(), 0);
+    const auto condition = parse_boost_condition(boost.condition, c.words(), 0);
     if (const auto* wrong = std::get_if<query_problem>(&condition))
       out.push_back("boost: " + quoted_key(written) + " is not used: " + wrong->detail);
     else if (const auto& field = std::get<query_node>(condition).field; !field.empty())

@@ -11,7 +11,7 @@ namespace troupe::search {
 /// search in several engines reports only those that all of them give. Precondition: there is a text index.
 std::vector<std::string> request_warnings(const search_plan& p);
 /// Returns those of request_warnings() that show the filter to be wrong whichever values it compares: it
-/// names an unknown field, has the syntax of another language, or takes years for Unix times. Precondition:
+/// needs an unknown field, or takes years for Unix times. Precondition:
 /// the plan has a filter.
 std::vector<std::string> filter_mistakes(const search_plan& p);
 /// Returns advice for a compared string that looks like the syntax of another query language, such as
@@ -30,7 +30,7 @@ std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool
 /// Returns warnings where the settings of the plan's collection defeat the search, such as a field whose
 /// words are not searched, or invalid points. Each names the collection, and is reported even if only one
 /// engine of a search gives it. Returns none outside of collections, and without a readable document.
-/// `found_nothing` adds warnings about fields that no value has. Any warning refuses a change by filter.
+/// `found_nothing` adds warnings about fields that no value has.
 std::vector<std::string> collection_warnings(const search_plan& p, bool found_nothing);
 /// Returns warnings for the status of a collection, about the settings that do not work on its readable
 /// values. A null `readable` allows all keys. Returns none outside of collections, and without a text index.

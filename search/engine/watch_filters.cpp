@@ -1,5 +1,7 @@
 #include "search/engine/watch_filters.hpp"
 
+#include "search/engine/unsearched_fields.hpp"
+
 namespace troupe::search {
 
 bool watch_filters::use(const collection_table& collections) {
@@ -23,6 +25,12 @@ result<watch_filters::filter> watch_filters::parse(std::string text) {
   filter made{std::move(text)};
   made.by_language.emplace("", *std::move(tree));
   return made;
+}
+
+result<void> watch_filters::check_fields(std::string_view text, const key_ranges::range& keys) const {
+  if (const auto wrong = unsearched_field_in_filter(text, collections_, key_ranges::union_of({keys})))
+    return error{errc::invalid_argument, wrong->detail};
+  return {};
 }
 
 bool watch_filters::matches(filter& wanted, const key_value& value) {

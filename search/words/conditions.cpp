@@ -9,8 +9,6 @@
 #include "search/words/foreign_syntax.hpp"
 #include "search/words/query_scanner.hpp"
 
-#include <algorithm>
-#include <array>
 #include <cmath>
 #include <optional>
 #include <utility>
@@ -57,9 +55,8 @@ struct value_range {
 /// Reads what follows the name of a field.
 class condition_reader {
 public:
-  condition_reader(query_scanner in, lexeme name, std::uint32_t begin, bool in_filter,
-                   bool only_fields = false)
-      : in_(in), out_(std::move(name), begin), in_filter_(in_filter), only_fields_(only_fields) {}
+  condition_reader(query_scanner in, lexeme name, std::uint32_t begin, bool in_filter)
+      : in_(in), out_(std::move(name), begin), in_filter_(in_filter) {}
 
   condition after_name() {
     const auto before = in_.rest();
@@ -158,7 +155,7 @@ private:
       out_ = condition_writer{*value, out_.name().begin};
       out_.has();
     } else if (spaced && !negated) {
-      return words_or_punctuation(*value);
+      return match_after_space(*value);
     } else if (negated || !is_bare(*value) || (in_filter_ && (value->text == "*" || has_no_word(*value)))) {
       if (!negated && in_.rest().find_first_of("*~") == 0) return no_condition{};
       out_.negated_if(negated, [&] { write_match(*value); });
@@ -168,25 +165,14 @@ private:
     return done();
   }
 
-  /// `colour: red` is about a field, or two words of a text.
-  condition words_or_punctuation(const lexeme& value) {
+  /// `colour: red` is `colour:red`, unless the next condition begins where the value should.
+  condition match_after_space(const lexeme& value) {
     const bool begins_another = value.text.find_first_of("=<>:") != std::string::npos ||
                                 (value.text.starts_with('-') && !is_json_number(value.text)) ||
                                 is_connective(value.text);
     if ((is_bare(value) && begins_another) || !in_.at_boundary() || !query_scanner{in_}.comparison().empty())
       return no_condition{};
-    if (only_fields_) {
-      write_match(value);
-      return done();
-    }
-    auto name = out_.name();
-    name.tag = lexeme::type::quoted;
-    out_.open();
     write_match(value);
-    out_.either();
-    out_.add(std::move(name));
-    out_.add(value);
-    out_.close();
     return done();
   }
 
@@ -391,55 +377,11 @@ private:
   query_scanner in_;
   condition_writer out_;
   bool in_filter_;
-  bool only_fields_;
 };
-
-/// `in` is behind a name.
-bool at_lowercase_predicate(query_scanner in) {
-  return std::ranges::any_of(std::array{"IS", "IN", "BETWEEN", "NOT"}, [&](const char* word) {
-    return query_scanner{in}.take_any_case(word) && !query_scanner{in}.take_capitals(word);
-  });
-}
-
-/// All words that `in` has left, as lexemes that the parser cannot refuse. None if they are a long list.
-std::vector<lexeme> as_plain_words(query_scanner in) {
-  constexpr std::size_t words_max = 16;
-  std::vector<lexeme> words;
-  while (words.size() <= words_max) {
-    if (in.take("(") || in.take(")")) continue;
-    auto word = in.value();
-    if (!word) return words;
-    const std::string_view text = word->text;
-    const bool is_prefix = text.size() > 1 && text.ends_with('*') &&
-                           std::ranges::all_of(text.substr(0, text.size() - 1), ascii::is_letter);
-    if (!is_prefix) word->tag = lexeme::type::quoted;
-    words.push_back(*std::move(word));
-  }
-  return {};
-}
-
-/// `made in (china)` is `(made=china OR -has:made made in china)`. This OR is `loose`: the parser marks its
-/// node, so that a search can drop the condition if no value has the field.
-std::vector<lexeme> condition_or_words(std::vector<lexeme> read, const lexeme& name, std::string_view text) {
-  const auto end = read.back().end;
-  auto words = as_plain_words({text.substr(0, end), name.begin});
-  if (words.empty()) return read;
-  condition_writer out{name, name.begin};
-  out.open();
-  for (auto& one : read)
-    out.add(std::move(one));
-  out.add({lexeme::type::either, "OR", name.begin, end, true});
-  out.minus();
-  out.has();
-  for (auto& one : words)
-    out.add(std::move(one));
-  out.close();
-  return out.take(end);
-}
 
 } // namespace
 
-condition read_condition(std::string_view text, std::size_t at, bool in_filter, bool only_fields) {
+condition read_condition(std::string_view text, std::size_t at, bool in_filter) {
   query_scanner in{text, at};
   const auto begin = in.at();
   auto turned = in;
@@ -456,11 +398,7 @@ condition read_condition(std::string_view text, std::size_t at, bool in_filter, 
   if (!name) return no_condition{};
   // Each value of a list gets a copy. The parser refuses the name all the same.
   if (name->text.size() > field_bytes_max) name->text.resize(field_bytes_max + 1);
-  auto read = condition_reader{in, *name, begin, in_filter, only_fields}.after_name();
-  if (only_fields) return read;
-  if (auto* lexemes = std::get_if<std::vector<lexeme>>(&read); lexemes && at_lowercase_predicate(in))
-    return condition_or_words(std::move(*lexemes), *name, text);
-  return read;
+  return condition_reader{in, *std::move(name), begin, in_filter}.after_name();
 }
 
 } // namespace troupe::search

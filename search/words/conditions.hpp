@@ -20,9 +20,8 @@ struct no_condition {};
 /// problem for a malformed condition, and `in_filter` for a spelling that troupe has no equivalent of.
 ///
 /// `in_filter` says that the text is a filter, not a query. Only then are `price IS NULL`, `stock: 0` and
-/// `made in (china)` read, because a query may be looking for these words. The last two forms, with a space
-/// after the colon or a lower-case operator, also stand for their words unless `only_fields` is set.
-std::variant<no_condition, std::vector<lexeme>, query_problem>
-read_condition(std::string_view text, std::size_t at, bool in_filter, bool only_fields = false);
+/// `made in (china)` read, because a query may be looking for these words.
+std::variant<no_condition, std::vector<lexeme>, query_problem> read_condition(std::string_view text,
+                                                                              std::size_t at, bool in_filter);
 
 } // namespace troupe::search

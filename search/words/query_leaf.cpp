@@ -2,10 +2,12 @@
 
 #include "base/ascii.hpp"
 #include "base/rfc3339.hpp"
+#include "search/documents/canonical_text.hpp"
 #include "search/documents/document.hpp"
 #include "search/documents/times.hpp"
 #include "search/words/word_break.hpp"
 
+#include <limits>
 #include <utility>
 
 namespace troupe::search {
@@ -104,6 +106,15 @@ leaf relative_time_leaf(query_node node, const lexeme& value, std::optional<std:
 
 } // namespace
 
+bool keeps_its_digits(std::string_view number) {
+  std::string digits{number.substr(0, number.find_first_of("eE"))};
+  std::erase_if(digits, [](char c) { return !ascii::is_digit(c); });
+  digits.erase(0, digits.find_first_not_of('0'));
+  digits.erase(digits.find_last_not_of('0') + 1);
+  return digits.size() <= std::numeric_limits<double>::max_digits10 ||
+         to_text(parse_json_number(number).value()) == number;
+}
+
 leaf word_leaf(const lexeme& word, std::string_view field, analyzer& words) {
   const std::string_view text = word.text;
   if (text == "*" && field.empty()) return make_node(type::everything, word, {});
@@ -157,15 +168,18 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
   const bool bare = value.tag == lexeme::type::word || value.loose;
   if (bare && is_json_number(value.text)) {
     const auto number = parse_json_number(value.text);
-    if (number) {
+    // The digits of a long code in quotation marks are no rounded number.
+    const bool may_be_code = !ordered && (node.quoted || value.implied);
+    if (number && (!may_be_code || keeps_its_digits(value.text))) {
       node.tag = type::number;
       node.number = *number;
-      if (value.loose && !ordered) node.text = value.text;
+      if (!ordered) node.text = value.text;
       return node;
     }
-    if (!value.loose || ordered)
-      return problem("The number " + value.text + " is too large or too small to compare with.", value.begin,
-                     value.end);
+    if (!number && (!value.loose || ordered))
+      return problem("The number " + value.text + " is too large or too small to compare with." +
+                         (ordered ? "" : " A string goes into quotation marks."),
+                     value.begin, value.end);
   }
   if (const auto time = bare || ordered ? parse_rfc3339(value.text) : std::nullopt) {
     node.tag = type::time;
@@ -183,14 +197,14 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
       bare && (truth || ascii::equal_ignoring_case(value.text, "false"))) {
     node.tag = type::boolean;
     node.number = truth ? 1 : 0;
-    if (value.loose || value.text != (truth ? "true" : "false")) node.text = value.text;
+    node.text = value.text;
     return node;
   }
-  if (value.text.size() > keyword_bytes_max)
+  node.text = to_nfc(value.text);
+  if (node.text.size() > keyword_bytes_max)
     return problem("Only strings of at most " + std::to_string(keyword_bytes_max) +
-                       " bytes can be compared; this one has " + std::to_string(value.text.size()) + ".",
+                       " bytes can be compared; this one has " + std::to_string(node.text.size()) + ".",
                    value.begin, value.end);
-  node.text = value.text;
   return node;
 }
 

@@ -55,7 +55,7 @@ public:
     if (is_filter_ && is_json_filter(text_)) {
       if (usage_ && !std::exchange(usage_->in_array, true)) return split_json_filter(text_, usage_);
       if (auto bad = charge(0, text_.size())) return *bad;
-      return split_json_filter(text_, usage_ && usage_->of_change ? usage_ : nullptr);
+      return split_json_filter(text_, nullptr);
     }
     while (true) {
       skip_space();
@@ -86,7 +86,7 @@ private:
   std::size_t long_list_at(std::size_t at) const { return usage_ ? begin_of_list({text_near(at), at}) : 0; }
   std::variant<no_condition, std::vector<lexeme>, query_problem> condition_at(std::size_t at) const {
     const bool is_cut = text_near(at).size() < text_.size() && long_list_at(at) == 0;
-    return read_condition(is_cut ? text_near(at) : text_, at, is_filter_, usage_ && usage_->of_change);
+    return read_condition(is_cut ? text_near(at) : text_, at, is_filter_);
   }
   /// Counts bytes that are no values of lists, and checks the limits of a search's filter.
   std::optional<query_problem> charge(std::size_t begin, std::size_t end) {

@@ -30,10 +30,9 @@ struct lexeme {
   std::string text; ///< of word, quoted, compare
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
-  /// Of a value: it is the number, boolean or time that it spells, and the string as well, like '20'.
-  /// Of an OR: it joins a condition in lowercase and the same text as words (search/words/conditions.cpp).
+  /// Of a value: it may be the number, boolean or time that it spells even in quotation marks, like '20'.
   bool loose = false;
-  bool listed = false; ///< a value of IN
+  bool listed = false;      ///< a value of IN
   bool implied = false;     ///< A value has this for query_node::implied.
   bool opens_range = false; ///< A parenthesis has this for query_node::is_range.
   std::string written = {}; ///< A value has this for query_node::written.
@@ -44,7 +43,6 @@ struct filter_usage {
   std::size_t listed_values = 0;
   std::size_t other_bytes = 0;
   bool in_array = false;
-  bool of_change = false; ///< The name of a field then means that field, and never a word.
 };
 
 /// The lexemes of a query; the last one has type `end`. A problem if the query is too long, not UTF-8, or

@@ -4,6 +4,7 @@
 #include "base/json_cursor.hpp"
 #include "search/documents/document.hpp"
 #include "search/documents/times.hpp"
+#include "search/words/ambiguities.hpp"
 #include "search/words/filter_array.hpp"
 #include "search/words/query_leaf.hpp"
 #include "search/words/query_lexer.hpp"
@@ -23,15 +24,13 @@ namespace {
 ///   "has:" name | name op value )
 class parser {
 public:
-  enum class purpose { query, filter, search_filter, whole_filter };
+  enum class purpose { query, boost, filter, search_filter, whole_filter };
   static bool takes_long_lists(purpose p) {
     return p == purpose::search_filter || p == purpose::whole_filter;
   }
 
-  parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for, std::vector<std::string>* free_words,
-         std::optional<std::int64_t> now_ms)
-      : lexemes_(std::move(lexemes)), words_(words), purpose_(what_for), free_words_(free_words),
-        now_ms_(now_ms) {}
+  parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for, std::optional<std::int64_t> now_ms)
+      : lexemes_(std::move(lexemes)), words_(words), purpose_(what_for), now_ms_(now_ms) {}
 
   std::variant<query_node, query_problem> run() {
     if (now().tag == type::end) {
@@ -97,14 +96,12 @@ private:
 
   parsed read_any(std::size_t depth) {
     std::vector<query_node> ways;
-    bool or_words = false;
     while (true) {
       auto way = read_all(depth);
       if (!way) return std::nullopt;
       ways.push_back(std::move(*way));
       if (now().tag != type::either) break;
       const auto op = now();
-      or_words = op.loose;
       ++at_;
       if (at_end_of_group() || at_operator()) return fail_between(op);
     }
@@ -115,8 +112,6 @@ private:
     if (rest == ways.begin()) return std::move(ways.front());
     ways.erase(rest, ways.end());
     if (ways.size() == 1) return std::move(ways.front());
-    // The words of `name is null` begin with -has:name, and have the name as their `text`.
-    if (auto& words = ways.back(); or_words) words.text = words.children.front().field;
     return counted(group(node_type::any_of, std::move(ways), begin, end), 1);
   }
 
@@ -212,7 +207,9 @@ private:
     auto inside = read_any(depth + 1);
     if (!inside) return std::nullopt;
     if (now().tag != type::close) return fail("This parenthesis is never closed.", open.begin, open.end);
-    if (open.opens_range) inside->is_range = true;
+    if (open.opens_range)
+      inside->is_range =
+          inside->children.size() == 2 && inside->children.back().op != query_node::comparison::not_equal;
     inside->begin = open.begin;
     inside->end = now().end;
     ++at_;
@@ -278,6 +275,8 @@ private:
     if (value.tag != type::word && value.tag != type::quoted)
       return fail(op.text + " needs a value after it.", op.begin, op.end);
     auto read = comparison_leaf(name.text, op, value, now_ms_);
+    if (const auto* one = std::get_if<query_node>(&read); one && purpose_ != purpose::boost)
+      if (auto wrong = ambiguous_value(*one, op, value)) return made(*std::move(wrong));
     if (auto* one = std::get_if<query_node>(&read); one && value.listed && takes_long_lists(purpose_))
       one->continues_list = lexemes_[at_ - 3].tag == type::either;
     ++at_;
@@ -306,9 +305,8 @@ private:
     const auto piece = now();
     ++at_;
     if (piece.tag == type::quoted) return counted(phrase_leaf(piece, field_, words_));
-    if (free_words_ != nullptr &&
-        (field_.empty() || (is_connective(piece.text) && lexemes_[at_ - 2].tag != type::colon)))
-      free_words_->push_back(piece.text);
+    if (purpose_ != purpose::query && purpose_ != purpose::boost)
+      if (auto wrong = stray_word(lexemes_, at_ - 1, !field_.empty())) return made(*std::move(wrong));
     return made(word_leaf(piece, field_, words_));
   }
 
@@ -320,7 +318,6 @@ private:
   std::vector<lexeme> lexemes_;
   analyzer& words_;
   purpose purpose_;
-  std::vector<std::string>* free_words_;
   std::optional<std::int64_t> now_ms_;
   std::size_t at_ = 0;
   std::size_t nodes_ = 0;
@@ -331,13 +328,12 @@ private:
 };
 
 std::variant<query_node, query_problem> parse(std::string_view text, analyzer& words,
-                                              parser::purpose what_for, std::vector<std::string>* free_words,
-                                              std::optional<std::int64_t> now_ms) {
-  filter_usage usage{.of_change = what_for == parser::purpose::whole_filter};
+                                              parser::purpose what_for, std::optional<std::int64_t> now_ms) {
+  filter_usage usage;
   auto* of_search = parser::takes_long_lists(what_for) ? &usage : nullptr;
   auto lexemes = what_for != parser::purpose::query ? split_filter(text, of_search) : split_query(text);
   if (auto* bad = std::get_if<query_problem>(&lexemes)) return std::move(*bad);
-  return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for, free_words, now_ms}.run();
+  return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for, now_ms}.run();
 }
 
 bool has_empty_element(json_cursor& in, int depth_left = 2) {
@@ -355,27 +351,32 @@ bool has_empty_element(json_cursor& in, int depth_left = 2) {
 
 std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words,
                                                     std::optional<std::int64_t> now_ms) {
-  return parse(text, words, parser::purpose::query, nullptr, now_ms);
+  return parse(text, words, parser::purpose::query, now_ms);
 }
 
 std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
                                                      std::optional<std::int64_t> now_ms) {
-  return parse(text, words, parser::purpose::filter, nullptr, now_ms);
+  return parse(text, words, parser::purpose::filter, now_ms);
+}
+
+std::variant<query_node, query_problem> parse_boost_condition(std::string_view text, analyzer& words,
+                                                              std::int64_t now_ms) {
+  return parse(text, words, parser::purpose::boost, now_ms);
 }
 
 std::variant<query_node, query_problem> parse_search_filter(std::string_view text, analyzer& words,
-                                                            std::vector<std::string>& free_words,
+
                                                             std::int64_t now_ms) {
-  return parse(text, words, parser::purpose::search_filter, &free_words, now_ms);
+  return parse(text, words, parser::purpose::search_filter, now_ms);
 }
 
 std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
-                                                           std::vector<std::string>& free_words,
+
                                                            std::int64_t now_ms) {
   if (json_cursor in{text}; is_json_filter(text) && has_empty_element(in))
     return query_problem{"An array or one of its elements is empty.", 0,
                          static_cast<std::uint32_t>(text.size())};
-  return parse(text, words, parser::purpose::whole_filter, &free_words, now_ms);
+  return parse(text, words, parser::purpose::whole_filter, now_ms);
 }
 
 } // namespace troupe::search

@@ -17,18 +17,19 @@ namespace troupe::search {
 std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words,
                                                     std::optional<std::int64_t> now_ms = {});
 
-/// The same language for a filter, where an empty text matches everything and a text may only exclude.
+/// The same language for a filter, where an empty text matches everything and a text may only exclude. A word
+/// needs a field or quotation marks.
 std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
                                                      std::optional<std::int64_t> now_ms = {});
-/// Also takes long lists: see limits::search_list_max. Adds to `free_words` the words without a field or
-/// quotation marks, as they were typed, and the "or" of `title:(cat or dog)`.
+/// A filter without the refusals of search/words/ambiguities.hpp, because collections store such conditions.
+std::variant<query_node, query_problem> parse_boost_condition(std::string_view text, analyzer& words,
+                                                              std::int64_t now_ms);
+/// A filter that also takes long lists: see limits::search_list_max.
 std::variant<query_node, query_problem> parse_search_filter(std::string_view text, analyzer& words,
-                                                            std::vector<std::string>& free_words,
                                                             std::int64_t now_ms);
-/// The same for a change, where the name of a field is never a word. It refuses the parts that a search
-/// ignores: those without words, and empty elements of an array.
+/// The same for a change. It refuses the parts that a search ignores: those without words, and empty elements
+/// of an array.
 std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
-                                                           std::vector<std::string>& free_words,
                                                            std::int64_t now_ms);
 
 } // namespace troupe::search

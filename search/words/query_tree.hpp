@@ -29,9 +29,9 @@ struct query_node {
     infix,    ///< text: what a word contains
     fuzzy, ///< text: a word, not stemmed; distance: the largest edit distance of the words that match, 1 or 2
     number,    ///< field op number; or field op text, if there is one
-    time,      ///< field op number: a string of the field, read as a time, in microseconds since 1970
+    time,      ///< field op number, in microseconds since 1970; of strings and of Unix times
     boolean,   ///< field = true or false (number 1 or 0); or field = text, if there is one
-    keyword,   ///< field = text: the whole string of the field, unchanged
+    keyword,   ///< field = text: the whole string of the field, in NFC
     has_field, ///< the field has a value, or a field inside it has
     nothing,   ///< matches no document (a word without terms)
     everything ///< matches each document (an empty filter)
@@ -47,11 +47,10 @@ struct query_node {
   bool unmarked = false;   ///< neither it nor its children are highlighted
   bool continues_list = false; ///< a value of IN behind the first, in the filter of a search
   bool implied = false;        ///< It is only one of the meanings of `a=null`, `a:true` or `a:1.5`.
-  bool is_range = false;       ///< This all_of was written as one range, such as `sizes 39 TO 41`.
-  double weight = 1;       ///< factor of the score
-  std::string field;       ///< of text nodes: only in this JSON field; empty: in every text
-  /// See `type`. Of a time: as written; empty for `now-7d`, which numbers are compared with too.
-  /// Of the all_of that reads `name is null` as words: the name.
+  bool is_range = false;       ///< One element has to meet both bounds in this all_of: `sizes 39 TO 41`.
+  double weight = 1;           ///< factor of the score
+  std::string field;           ///< of text nodes: only in this JSON field; empty: in every text
+  /// See `type`. Of a time: as written; empty for `now-7d`.
   std::string text;
   /// See `type`. Of a word or a prefix: other texts that count as `text` does.
   std::vector<std::string> terms;

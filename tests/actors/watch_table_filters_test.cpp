@@ -35,6 +35,20 @@ TEST(watch_table, a_filtered_watch_reports_when_a_value_starts_and_stops_matchin
   EXPECT_EQ(s.answer(2)->code, watch_outcome::bad_filter);
 }
 
+TEST(watch_table, refuses_words_in_a_field_once_the_collection_does_not_search_it) {
+  watched_state s;
+  auto branded = prefix_watch("p/", 1);
+  branded.filter = "-brand:acme";
+  s.ask(1, branded);
+  EXPECT_FALSE(s.answer(1));
+  collection_table collections;
+  std::vector<std::string> embed_anew;
+  collections.apply({"p", collection_settings{.prefix = "p/", .fields = {"name"}}}, index_t{1}, embed_anew);
+  s.table.use(collections);
+  s.ask(2, branded);
+  EXPECT_EQ(s.answer(2).value().code, watch_outcome::bad_filter);
+}
+
 TEST(watch_table, filters_match_each_value_independently_of_earlier_values) {
   watched_state s;
   const std::vector<std::pair<std::string, names>> filters{

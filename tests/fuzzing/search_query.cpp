@@ -75,10 +75,9 @@ void run(std::string_view input) {
   ask.explain = true;
   auto query = parse_query(ask.query, words);
   if (auto* problem = std::get_if<query_problem>(&query)) check_place(*problem, ask.query);
-  auto stored = parse_filter(ask.filter, words);
+  auto stored = parse_boost_condition(ask.filter, words, ask.now_ms);
   if (auto* problem = std::get_if<query_problem>(&stored)) check_place(*problem, ask.filter);
-  std::vector<std::string> free_words;
-  auto filter = parse_search_filter(ask.filter, words, free_words, ask.now_ms);
+  auto filter = parse_search_filter(ask.filter, words, ask.now_ms);
   if (auto* problem = std::get_if<query_problem>(&filter)) check_place(*problem, ask.filter);
   bool readable = (asks_for_all(ask) || !std::holds_alternative<query_problem>(query)) &&
                   !std::holds_alternative<query_problem>(filter);

@@ -56,8 +56,8 @@ EXAMPLES = {
     "GET /v1/search": ("?q=word", None),
     "POST /v1/search": ("", {"q": "word"}),
     "POST /v1/searches": ("", {"searches": [{"q": "word"}]}),
-    "POST /v1/search/delete": ("", {"prefix": "a", "filter": "word"}),
-    "POST /v1/search/patch": ("", {"prefix": "a", "filter": "word", "patch": {}}),
+    "POST /v1/search/delete": ("", {"prefix": "a", "filter": "word*", "strict": False}),
+    "POST /v1/search/patch": ("", {"prefix": "a", "filter": "word*", "strict": False, "patch": {}}),
     "POST /v1/leases": ("", {"ttl": "1s"}),
     "POST /v1/leases/renew": ("", {"leases": [99]}),
     "POST /v1/cluster/members": ("", {"id": "nobody"}),
@@ -114,7 +114,7 @@ def test_two_clusters_that_differ_in_their_secrets_answer_alike(make_cluster):
         token = new_user(made, read=["open/"], write=["open/", "secret/"])
         searches = ["q=market", "q=merger", "q=marker+sky", "q=walki&as_you_type=true", "q=merg*&syntax=query", "q=*&syntax=query&prefix=secret/"]
         lines = [f"GET /v1/search?{query}&mode={mode}&explain=true&facets=text" for query in searches for mode in ("text", "semantic", "hybrid")]
-        lines += ["GET /v1/kv", "GET /v1/kv/secret%2F1", "GET /v1/cluster", "GET /metrics", "GET /v1/watch?prefix=&from_revision=1&filter=merger&wait=1ms"]
+        lines += ["GET /v1/kv", "GET /v1/kv/secret%2F1", "GET /v1/cluster", "GET /metrics", "GET /v1/watch?prefix=&from_revision=1&filter=merger*&wait=1ms"]
         requests = [(line, None) for line in lines] + [("POST /v1/incr", {"key": "secret/1"})]
 
         def seen_by(reader):

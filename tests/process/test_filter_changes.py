@@ -105,7 +105,8 @@ def test_the_command_line_patches_and_deletes_by_filter(cluster, db):
     delete = ("del", "--prefix", "p/", "--filter")
     code, counted, said = cli(*delete, "has:note", "--dry-run", "--strict")
     assert (code, counted) == (OK, b"1200 matched, 0 deleted (dry run)\n") and '"p/0001", "p/0003"' in said
-    assert "strict" in cli.refused(*delete, "note:x*", "--strict", code=INVALID)
+    assert "--no-strict" in cli.refused(*delete, "note:x*", code=INVALID)
+    assert "matches words" in cli(*delete, "note:x*", "--no-strict", "--dry-run")[2]
     assert json.loads(cli.ok("--output", "json", *delete, "has:note"))["changed"] == db.count("p/") == 1200
     cli.refused(*delete, "odd=true", code=NO)
 
@@ -115,7 +116,8 @@ def test_a_strict_filter_accepts_a_long_list_and_refuses_word_matches(db):
     listed = db.delete_where(f"n IN {list(range(10_000))}", collection="p", strict=True, dry_run=True)
     assert listed.first_keys == ("p/n1",)
     with pytest.raises(BadSearch, match="strict"):
-        db.patch_where("n:1", {}, collection="p", strict=True)
+        db.patch_where("n:1", {}, collection="p")
+    assert db.patch_where("n:1", {}, collection="p", strict=False, dry_run=True).first_keys == ("p/n1",)
 
 
 def test_mcp_answers_a_misspelt_comparison_with_a_warning(cluster, db):

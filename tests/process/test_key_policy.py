@@ -97,7 +97,7 @@ def test_a_watch_matches_the_words_that_a_search_does(cluster, cli):
     values = {"de/1": {"title": "B&uuml;cher"}, "de/2": {"title": "<p class=Buch>", "note": "Buch"},
               "en/1": {"title": "Bücher"}, "en/2": {"title": "Buch"}}
     written = manage(cluster, "POST /v1/bulk", {"items": [{"key": key, "value": one} for key, one in values.items()]})
-    for wanted in ("title:Buch", "Buch"):
+    for wanted in ("title:Buch", "%22Buch%22"):
         hits = manage(cluster, f"GET /v1/search?filter={wanted}")["hits"]
         seen = manage(cluster, f"GET /v1/watch?prefix=&filter={wanted}&from_revision={written['revision']}&wait=10s")
         assert [one["key"] for one in seen["events"][0]["changes"]] == [hit["key"] for hit in hits] == ["de/1", "en/2"]

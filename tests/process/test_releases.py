@@ -111,7 +111,7 @@ def test_a_held_cluster_keeps_its_level_until_it_is_released(tmp_path):
 
 
 @pytest.mark.parametrize("release", INDEXED, ids=name_of)
-def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
+def test_the_saved_vectors_of_the_release_are_read_and_its_text_is_indexed_again(release, tmp_path):
     with tarfile.open(release / "data.tar.xz") as archive:
         for name, magic, content in (("text.index", b"troupeTX", b"Reading lamp"),
                                      ("vectors.index", b"troupeVK", b"other/snapshot"),
@@ -122,11 +122,8 @@ def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
         assert ask({"line": "GET /v1/search?q=shoes"})["body"]["hits"]
         log = (tmp_path / "cluster/n1.log").read_text()
     assert re.search(r"the vector graph of revision [1-9]\d* was loaded", log), log
-    # The words in the file depend on the machine's ICU and libstemmer.
-    if not re.search(r"rebuilding the text index: .*the (Unicode|stemmer) library was", log):
-        assert "rebuilding the" not in log, log
-        had, values = map(int, re.search(r"the saved text index had (\d+) of (\d+) values", log).groups())
-        assert had == values > 0, log
+    # That release did not bring the strings of fields into one normalization form.
+    assert set(re.findall(r"rebuilding the (\w+)", log)) == {"text"}, log
 
 
 @pytest.mark.parametrize("words", sorted({*(words for words, _ in CORRECTIONS.values()), *CORRECTED.values()}))

@@ -123,36 +123,28 @@ TEST_F(engine_browse, warns_of_unknown_fields) {
                           R"(facets: no value has the field "born"; did you mean "author.born"?)",
                           R"(fields: no value has the field "naem"; did you mean "name"?)",
                           R"(q: no value has the field "nme"; did you mean "name"?)"));
-  EXPECT_THAT(warnings("price gt 5"), ElementsAre(HasSubstr("price=VALUE")));
-  EXPECT_THAT(warnings("price=5 or hat"), ElementsAre(HasSubstr("in capitals")));
-  EXPECT_THAT(warnings("name:(owl or hat)"), ElementsAre(HasSubstr("in capitals")));
   EXPECT_THAT(warnings("name:or"), IsEmpty());
-  EXPECT_THAT(warnings("name: owl \"price\" hat"), IsEmpty());
+  EXPECT_THAT(warnings("name: owl \"price\""), IsEmpty());
   EXPECT_EQ(warnings("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1").size(), 8U);
 }
 
 TEST_F(engine_browse, a_valid_filter_that_looks_like_another_query_language_gets_a_warning) {
   put_json(shop, "d", R"({"name":"x|y*"})", 4);
-  for (const auto& [filter, says] : {std::pair{"where price>5", "price<20 colour=red"},
-                                     {"price>5 LIMIT 1", "parameters"},
-                                     {"name=~owl", "name:word"},
-                                     {"name=ow*", "name:begin*"},
-                                     {"name=owl|hat", "IN [red, blue]"},
-                                     {"name!=owl,hat", "IN [red, blue]"},
+  for (const auto& [filter, says] : {std::pair{"name=~owl", "name:word"},
+                                     {R"(name="ow*")", "name:begin*"},
+                                     {R"(name!="owl,hat")", "IN [red, blue]"},
                                      {"name='owl", "is not closed"},
-                                     {"!new", "name=false"}})
+                                     {"prize is null", "did you mean"}})
     EXPECT_THAT(warnings(filter), ElementsAre(HasSubstr(says))) << filter;
-  EXPECT_THAT(warnings("prize is null"), ElementsAre(HasSubstr("did you mean"), HasSubstr("IS NULL")));
-  for (const auto* filter : {"name=x|y* price=5", "speed limit", "price is null", "author is null"})
+  for (const auto* filter : {R"(name="x|y*" price=5)", "price is null", "author is null"})
     EXPECT_THAT(warnings(filter), IsEmpty()) << filter;
   const key_ranges readable{{"a"}};
-  EXPECT_THAT(warnings("name=x|y*", &readable), ElementsAre(HasSubstr("whole string")));
-  EXPECT_THAT(warnings("author is null", &readable), ::testing::Contains(HasSubstr("as words")));
+  EXPECT_THAT(warnings(R"(name="x|y*")", &readable), ElementsAre(HasSubstr("whole string")));
 }
 
 TEST_F(engine_browse, warns_as_if_there_were_only_the_readable_keys) {
   const key_ranges readable{{"a"}};
-  EXPECT_THAT(warnings("author.born=1 has:author author.borm=1 author.born", &readable),
+  EXPECT_THAT(warnings("author.born=1 has:author author.borm=1", &readable),
               ElementsAre(R"(filter: no value has the field "author.born")",
                           R"(filter: no value has the field "author")",
                           R"(filter: no value has the field "author.borm")"));

@@ -63,6 +63,14 @@ protected:
     }
   }
 
+  void expect_refusals(const std::vector<spelling>& table) {
+    for (const auto& [filter, says] : table) {
+      EXPECT_THAT(searched(filter), ::testing::AllOf(::testing::StartsWith("refused"), HasSubstr(says)))
+          << filter;
+      EXPECT_EQ(watched(filter), searched(filter));
+    }
+  }
+
   void add(const std::string& key, const std::string& json) {
     values[key] = json;
     put_json(shop, key, json, 1);
@@ -90,7 +98,7 @@ TEST_F(filter_spellings, javascript_syntax_finds_the_intended_keys) {
                {"price>1&&!(price>9)||price==20", "ab"},
                {"price>1&&-colour=red", "bc"},
                {"colour:red||colour:light", "ac"},
-               {"red || light", "ac"},
+               {R"("red" || "light")", "ac"},
                {"colour == null", "d"},
                {"colour !== undefined", "abc"},
                {"colour === `light blue`", "c"},
@@ -215,46 +223,68 @@ TEST_F(filter_spellings, dates_and_times_in_common_formats_find_the_intended_key
 }
 
 TEST_F(filter_spellings, native_filters_that_resemble_other_syntaxes_keep_their_meaning) {
-  expect_keys({{"made in china", "d"},
-               {"made in (china OR japan)", "d"},
-               {"china or not", "d"},
-               {"red or blue", ""},
-               {"file exists", "d"},
-               {"note: made", "d"},
-               {"note(china OR japan)", "d"},
+  expect_keys({{R"("made" "in" ("china" OR "japan"))", "d"},
+               {"chin* japn~1 OR exist*", "d"},
                {"url=http://a/b?c=d&e=f", "b"},
                {"by=O'Brien", "a"},
                {"flag=TRUE", "b"},
                {"pool=None", "d"},
-               {"zip=12345", "b"},
+               {"zip=12345", "ab"},
                {"zip=\"12345\"", "a"},
                {"colour=\"red\", price=5", "a"},
-               {"tags!=y", "a"},
-               {"price <= 20 light", "c"}});
+               {"tags!=x", "b"},
+               {"price <= 20 \"light\"", "c"}});
 }
 
-TEST_F(filter_spellings, a_sentence_that_resembles_a_condition_is_searched_as_words) {
+TEST_F(filter_spellings, a_condition_in_lower_case_is_never_searched_as_words) {
   add("e", R"({"text":"this is true: value is null, key not in (cache), timeout between 1 and 5"})");
   add("f", R"({"text":"error: timeout !important","error":"E5","band":"'til"})");
-  expect_keys({{"made in (china)", "d"},
-               {"made in (chin*)", "d"},
-               {"made IN (china)", ""},
-               {"this is true", "e"},
-               {"timeout between 1 and 5", "e"},
-               {"text:(value is null)", "e"},
-               {"text:(error: timeout) band='til", "f"},
-               {"error: timeout", "f"},
-               {"!important", "f"},
-               {"-!important", "abcde"},
+  expect_keys({{"made in (china)", ""},
+               {"this is true", ""},
+               {"timeout between 1 and 5", ""},
+               {"error: timeout", ""},
+               {"value is null", "abcdef"},
                {"!colour is null", "abc"},
-               {"colour in ('*a=b~', red)", "a"},
-               {"value IS NULL", "abcdef"},
-               {"price is null", "def"}});
-  // A watch cannot know that no value has these fields.
-  EXPECT_EQ(searched("value is null"), "e");
-  EXPECT_EQ(searched("key not in (cache) OR price=5"), "ae");
-  EXPECT_EQ(searched("-(value is null)"), "abcdf");
-  EXPECT_EQ(watched("value is null"), "abcdef");
+               {"text:(value is null)", "e"},
+               {"text:(error: timeout) band='til", "f"}});
+}
+
+TEST_F(filter_spellings, a_stray_word_or_an_ambiguous_value_is_refused_with_the_spelling_that_works) {
+  expect_refusals({{"city!=New York City", R"(city!="New York City")"},
+                   {"colour=red or blue", "AND, OR and NOT"},
+                   {R"("red" | "blue")", "AND, OR and NOT"},
+                   {"colour:(red or blue)", "in capitals"},
+                   {"in_stock", "in_stock=true"},
+                   {"-in_stock", R"(Write "in_stock")"},
+                   {"!in_stock", "name=false"},
+                   {"price gt 5", "needs a field"},
+                   {"price<6 limit 1", "needs a field"},
+                   {"-run: AND price=5", "lacks a value"},
+                   {R"(["price=5", "new"])", "new=true"},
+                   {"colour=red,blue", "colour IN [red, blue]"},
+                   {"price!=5|20", "price NOT IN [5, 20]"},
+                   {"colour=red;", R"(colour="red;")"},
+                   {"colour!=re*", "name:begin*"},
+                   {"colour IN [re*]", "name:begin*"},
+                   {"id=123456789012345678901234", R"(id="123456789012345678901234")"},
+                   {"id NOT IN [18446744073709551617]", "1.8446744073709552e+19"},
+                   {"id>123456789012345678901234", "exactly"},
+                   {"price=0.1000000000000000001", "exactly"}});
+  add("e", R"({"id":123456789012345678901234,"x":0.1,"tags":"a,b"})");
+  add("f", R"({"id":"123456789012345678901235"})");
+  expect_keys({{"id='123456789012345678901235'", "f"},
+               {"id=1.2345678901234568e+23", "e"},
+               {"x=0.10000000000000001", "e"},
+               {"x<0.3333333333333333333333333333", "e"},
+               {R"(tags="a,b")", "e"}});
+}
+
+TEST_F(filter_spellings, the_name_of_a_time_zone_is_part_of_a_time_but_an_operator_is_not) {
+  add("e", R"({"made":"2024-03-01T13:00:00+01:00[Europe/Paris]"})");
+  expect_keys({{"made=2024-03-01T13:00:00+01:00[Europe/Paris]", "ce"},
+               {"made=2024-03-01 13:00:00 +0100 CET", "ce"},
+               {"made=2024-03-01 13:00:00 +0100 OR price=5", "ace"},
+               {"made 2024-03-01 13:00 +0100 TO 2024-03-02", "ce"}});
 }
 
 TEST_F(filter_spellings, times_are_compared_and_sorted_with_all_fractional_digits) {
@@ -310,11 +340,7 @@ TEST_F(filter_spellings, unsupported_syntax_is_refused_with_an_example_of_the_na
                                     {R"({"colour":"red"})", "price<20 colour=red"},
                                     {R"x(["price=5", "price=1) OR (price=20"])x", "not in pairs"},
                                     {R"(["by=\"a", "b\""])", "is not closed"}};
-  for (const auto& [filter, says] : table) {
-    EXPECT_THAT(searched(filter), ::testing::AllOf(::testing::StartsWith("refused"), HasSubstr(says)))
-        << filter;
-    EXPECT_EQ(watched(filter), searched(filter));
-  }
+  expect_refusals(table);
 }
 
 TEST_F(filter_spellings, a_query_accepts_foreign_symbols_but_reads_foreign_keywords_as_words) {

@@ -78,7 +78,8 @@ TEST_F(matches, each_value_is_matched_with_the_settings_of_its_own_collection) {
   change("p", {{.prefix = "p/", .language = "english"}});
   put("p/1", R"({"t":"connection"})");
   put("p/2", R"({"t":"connected"})");
-  EXPECT_EQ(erase_where("haus -alt", "de/"), "");
+  how.strict = false;
+  EXPECT_EQ(erase_where(R"("haus" -"alt")", "de/"), "");
   EXPECT_EQ(erase_where("connecti*"), "");
   EXPECT_EQ(deleted, (keys{"de/0", "p/1"}));
 }
@@ -105,12 +106,13 @@ TEST_F(matches, a_match_that_is_overwritten_during_the_deletion_is_checked_again
 
 TEST_F(matches, an_empty_or_ambiguous_filter_is_refused_and_deletes_nothing) {
   const std::string word(70, 'x');
+  how.strict = false;
   add_collection("p", {.prefix = {}, .fields = {"t"}}, {R"({"price":1,"u":"new","t":")" + word + "a\"}"});
   for (const auto* filter :
        {"", " ", "[]", "[[]]", "[\"\"]", "()", "-\"\"", "-prize=1", "-price", "-u:new", "price<",
         "price=1 t:\"\"", "price=1 -t:?", R"(["price=1", " "])", R"(["price=1", []])"})
     EXPECT_NE(erase_where(filter), "") << filter;
-  EXPECT_THAT(erase_where(word + "b"), HasSubstr("first 64 bytes"));
+  EXPECT_THAT(erase_where("t:" + word + "b"), HasSubstr("first 64 bytes"));
   EXPECT_THAT(erase_where("price=1", ""), HasSubstr("needs a collection"));
   EXPECT_EQ(deleted, keys{});
   EXPECT_EQ(erase_where(R"([ "price>0" , ["price=2","price=3"]])"), "");
@@ -124,14 +126,13 @@ TEST_F(matches, a_filter_with_a_likely_mistake_that_would_match_more_keys_is_ref
   for (const auto& [filter, advice] : texts{{R"(id NOT IN ["1"])", "write id=1"},
                                             {R"(id NOT IN [1, "2"])", "write id=2"},
                                             {R"(["id:!=\"1\""])", "write id=1"},
-                                            {"NOT zip=10001", R"(write zip="10001")"},
                                             {R"(-(shop=1 on="true"))", "write on=true"},
                                             {"-on:yes", "only booleans"},
                                             {"zip NOT BETWEEN 1 AND 5", "only strings"},
-                                            {"NOT seen>2020-01-01", "only numbers"},
+                                            {"NOT id>2020-01-01", "before 1974"},
                                             {"NOT run>now-1d", "no time"},
-                                            {"city!=New York", R"(write city!="New York")"},
-                                            {"(NOT city = new york) shop=1", R"(write city="New York")"},
+                                            {"city!=New York", R"(city!="New York")"},
+                                            {"(NOT city = new york) shop=1", R"(city="new york")"},
                                             {"run!= AND shop=1", "has no value"},
                                             {"run != or (shop=1)", "has no value"},
                                             {"run:!= AND shop=1", "has no value"},
@@ -139,6 +140,7 @@ TEST_F(matches, a_filter_with_a_likely_mistake_that_would_match_more_keys_is_ref
                                             {"run!= shop=1", "shop=1"},
                                             {"-run: AND shop=1", "lacks a value"},
                                             {R"(run!="a,b")", "IN ["}}) {
+    how.strict = false;
     add_shop();
     EXPECT_THAT(erase_where(filter), HasSubstr(advice)) << filter;
   }
@@ -147,25 +149,33 @@ TEST_F(matches, a_filter_with_a_likely_mistake_that_would_match_more_keys_is_ref
 
 TEST_F(matches, a_correct_filter_that_resembles_a_mistake_is_accepted) {
   add_shop();
-  how.dry_run = true;
+  how = {.filter = {}, .dry_run = true, .strict = false};
   for (const auto* filter :
-       {"id!=null", "zip NOT IN [10001]", "NOT id='1'", R"(NOT (id=1 OR id="1"))", "-on:true", "run != OR",
-        "run != OR AND shop=1", "run = OR shop=1", "run != env:prod", "NOT seen<now-1d", "-id:1",
-        R"(city="Acme, Inc.")", R"(city NOT IN ["Acme, Inc."])", "city!=Paris shop=1"}) {
+       {"id!=null", "zip NOT IN [10001]", "NOT zip=10001", "zip!=10001", "NOT seen>2020-01-01", "NOT id='1'",
+        R"(NOT (id=1 OR id="1"))", "-on:true", "run != OR", "run != OR AND shop=1", "run = OR shop=1",
+        "run != env:prod", "NOT seen<now-1d", "-id:1", R"(city="Acme, Inc.")",
+        R"(city NOT IN ["Acme, Inc."])", "city!=Paris shop=1"}) {
     EXPECT_EQ(erase_where(filter), "") << filter;
     EXPECT_EQ(warnings, "") << filter;
   }
   EXPECT_EQ(erase_where("unknown<now-30d", "p/empty/"), "");
-  put("p/2", R"({"city":"New"})");
-  EXPECT_EQ(erase_where("city!=New York"), "");
+}
+
+TEST_F(matches, only_an_alternative_without_a_negation_may_name_an_unknown_field) {
+  add_shop();
+  for (const auto* filter : {"cc=a", "cc=a OR bcc=a", "run=a cc=a", "run=a OR -cc=a", "run=a OR cc=null",
+                             "-(run=a OR cc=a)", "(run=a OR run=b) cc=a"})
+    EXPECT_THAT(erase_where(filter), HasSubstr("no value has the field")) << filter;
+  EXPECT_EQ(erase_where("shop=1 (run=a OR cc=a)"), "");
+  EXPECT_THAT(warnings, HasSubstr(R"("cc")"));
+  EXPECT_EQ(deleted, keys{"p/0"});
 }
 
 TEST_F(matches, a_filter_with_the_wrong_type_or_case_gets_a_warning_with_the_right_spelling) {
   add_shop();
   put("outside", R"({"room":"hall"})");
   for (const auto& [filter, advice] : texts{{R"(id IN ["1"])", "write id=1"},
-                                            {"zip=10001", R"(write zip="10001")"},
-                                            {"zip!=10001", R"(write zip!="10001")"},
+                                            {"run!=1", R"(write run!="1")"},
                                             {"room=KÜCHE", R"(write room="küche")"}}) {
     EXPECT_EQ(erase_where(filter), "");
     EXPECT_THAT(warnings, HasSubstr(advice));
@@ -180,7 +190,7 @@ TEST_F(matches, refusals_and_warnings_depend_only_on_readable_values_in_the_rang
   put("q/1", R"({"id":"1","city":"New York"})");
   EXPECT_THAT(erase_where(R"(-id="1")"), HasSubstr("write id=1"));
   readable = key_ranges{{"p/"}};
-  EXPECT_EQ(erase_where("city!=New York"), "");
+  EXPECT_EQ(erase_where(R"(city!="new york" id=2)"), "");
   EXPECT_EQ(warnings_of_search(R"(city="new york")"), "");
   EXPECT_THAT(warnings_of_search(R"(id="1")"), HasSubstr("only numbers"));
 }
@@ -189,6 +199,7 @@ TEST_F(matches, a_field_name_in_a_condition_is_never_searched_as_a_word) {
   add_collection("p", {},
                  {R"({"stock":0})", R"({"made":"china"})", R"({"stock":9,"returns":0,"note":"in stock"})",
                   R"({"note":"made in China"})"});
+  how.strict = false;
   EXPECT_EQ(erase_where("stock: 0 OR made in (china)"), "");
   EXPECT_EQ(deleted, (keys{"p/0", "p/1"}));
 }
@@ -198,12 +209,12 @@ TEST_F(matches, a_range_matches_an_array_only_if_one_element_is_within_both_boun
        std::map<std::string, keys>{{"sizes 39 TO 41", {"p/1"}},
                                    {"39<=sizes<=41", {"p/1"}},
                                    {"sizes:[39..41, 50]", {"p/1", "p/2"}},
-                                   {"sizes NOT BETWEEN 39 AND 41", {"p/2"}},
+                                   {"sizes NOT BETWEEN 39 AND 41", {"p/0", "p/2"}},
                                    {"sizes>=39 sizes<=41", {"p/0", "p/1"}}}) {
     add_collection("p", {}, {R"({"sizes":[36,46]})", R"({"sizes":[36,40]})", R"({"sizes":50})"});
+    how.strict = false;
     EXPECT_EQ(erase_where(filter), "");
     EXPECT_EQ(std::exchange(deleted, {}), expected) << filter;
-    EXPECT_THAT(warnings, HasSubstr(R"("p/0" has elements)")) << filter;
   }
 }
 
@@ -217,15 +228,16 @@ TEST_F(matches, a_list_in_a_filter_has_the_same_length_limit_as_in_a_search) {
   EXPECT_EQ(deleted, keys{"p/0"});
 }
 
-TEST_F(matches, a_filter_by_words_gets_a_warning_and_is_refused_in_strict_mode) {
+TEST_F(matches, a_filter_by_words_is_refused_by_default_and_otherwise_gets_a_warning) {
   add_collection("p", {}, {R"({"status":"expired"})", R"({"status":"not expired"})", "[1]"});
-  how.dry_run = true;
+  how = {.filter = {}, .dry_run = true, .strict = false};
   EXPECT_EQ(erase_where("status:expired"), "");
   EXPECT_THAT(progress.warnings, testing::ElementsAre(HasSubstr("status=VALUE")));
   EXPECT_EQ(progress.first_keys, (keys{"p/0", "p/1"}));
-  how = {.filter = {}, .strict = true};
-  for (const auto* filter : {"status:expired", "-expired", "status: expired", "exp*", "status!=Expired"})
-    EXPECT_NE(erase_where(filter), "") << filter;
+  how = {};
+  for (const auto* filter :
+       {"status:expired", R"(-"expired")", "status: expired", "exp*", "status!=Expired", "status NOT IN []"})
+    EXPECT_THAT(erase_where(filter), HasSubstr("--no-strict")) << filter;
   EXPECT_EQ(erase_where("-status=expired"), "");
   EXPECT_EQ(deleted, keys{"p/1"});
   EXPECT_EQ(progress.skipped, 1U);

@@ -78,7 +78,7 @@ TEST(article_numbers, enabling_infix_finds_parts_of_words_at_once_and_numbers_af
 TEST(long_strings, a_string_too_long_for_a_keyword_matches_every_inequality_and_no_equality) {
   const auto s = store_of({}, {'"' + std::string(300, 'x') + '"'});
   for (const auto& value :
-       keys{"\"a\"", "\"\"", "'5'", "TRUE", "2024-06-01", "null", std::string(256, 'x')}) {
+       keys{"\"a\"", "\"\"", "'5'", "'TRUE'", "2024-06-01", "null", std::string(256, 'x')}) {
     EXPECT_EQ(s.answer(filtering("a!=" + value)).total, 1U) << value;
     EXPECT_EQ(s.answer(filtering("a=" + value)).total, 0U) << value;
   }
@@ -90,15 +90,15 @@ TEST(relative_times, are_compared_with_dates_and_unix_times) {
                     "1717416000", "1717416000000", "1717416000000001", "1717416000000000001", "1717416000.5",
                     R"("2024-06-10 12:30")", R"("now")"});
   for (const auto& [filter, total] : {std::pair{"a<now-7d", 1U},
-                                      {"a<=now-1w", 7U},
-                                      {"a>now-168h", 2U},
+                                      {"a<=now-1w", 6U},
+                                      {"a>now-168h", 3U},
                                       {"a >= NOW", 1U},
                                       {"a>now+0.5h", 0U},
                                       {"a:[now-7d..now]", 7U},
                                       {"a:now..now+30m", 1U},
-                                      {"a:{now-7d TO *]", 2U},
+                                      {"a:{now-7d TO *]", 3U},
                                       {"a BETWEEN now-1y AND now", 8U},
-                                      {"now-7d<a<now", 1U},
+                                      {"now-7d<a<now", 2U},
                                       {"a:>'now-1s'", 1U},
                                       {"a=now", 1U},
                                       {"a:now", 1U}}) {
@@ -172,7 +172,7 @@ TEST(hangul, is_found_after_each_keystroke) {
 
 TEST(query_words, do_not_end_at_a_byte_that_is_a_space_in_latin_1) {
   const auto s = store_of({}, {R"("кухня voilà")", R"("ку ня voil")"});
-  for (const auto* filter : {"кухня", "a:voilà"})
+  for (const auto* filter : {"кухня*", "a:voilà"})
     EXPECT_THAT(keys_of(s.answer(filtering(filter))), ElementsAre("c/0")) << filter;
 }
 

@@ -295,11 +295,9 @@ TEST(precision, warnings_name_fields_that_a_collection_does_not_search) {
   const key_ranges only_b{{"b/"}};
   EXPECT_THAT(s.answer(plain_ask_of("lamp"), &only_b).warnings, IsEmpty());
 
-  auto by_filter = plain_ask_of("lamp");
-  by_filter.filter = "brand:acme";
   auto by_fields = plain_ask_of("acme");
   by_fields.fields = {"brand"};
-  for (const auto& asked : {text_ask_of("brand:acme"), plain_ask_of("brand:acme"), by_filter, by_fields})
+  for (const auto& asked : {plain_ask_of("brand:acme"), by_fields})
     EXPECT_THAT(s.answer(asked, &only_b).warnings,
                 ElementsAre(HasSubstr(R"(collection b, the words of "brand" are not searched; add it)")));
 }

@@ -76,7 +76,7 @@ protected:
     if (!r.fields.empty() && random() % 2)
       while (r.fields.size() < 17)
         r.fields.push_back("x^" + std::to_string(r.fields.size()));
-    if (random() % 4 == 0) r.filter = pick({"walki*", "has:x", "x:house", "hidden IS NULL", "-hidden"});
+    if (random() % 4 == 0) r.filter = pick({"walki*", "has:x", "x:house", "hidden IS NULL", "-\"hidden\""});
     if (random() % 4 == 0) r.prefix = pick({"a/", "b/"});
     if (r.mode == search_mode::text && random() % 4 == 0) r.sort = pick({"x", "hidden"});
     if (!r.sort.empty()) r.then_by = {{pick({"y", "hiden", "@score"}), true}};

@@ -218,7 +218,7 @@ TEST_F(retrieval, a_long_list_finds_what_a_short_one_does) {
       EXPECT_EQ(filtered(head + others + one + "]"), expected) << head << one;
     }
   EXPECT_EQ(filtered(R"(["has:v", ["v=y", "v IN ()" + others + "5)\"]]").total, 3U);
-  EXPECT_THAT(filtered("v IN [a*, " + others + "] OR w=1").warnings, SizeIs(2));
+  EXPECT_THAT(filtered("v IN ['a*', " + others + "] OR w=1").warnings, SizeIs(2));
 }
 
 TEST_F(retrieval, only_the_lists_of_a_search_may_be_long) {

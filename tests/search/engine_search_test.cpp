@@ -261,10 +261,10 @@ TEST(engine_search, the_filter_of_a_facet_finds_what_it_has_counted) {
   for (auto field : {"plain", "in stock", "a:b", "OR", "größe", "say \"hi\""})
     ask.facets.push_back({field, 100});
   for (auto& facet : answer_of(e, ask).facets) {
-    // Nine numbers, one boolean and eleven strings; an array counts once for each of its values.
-    EXPECT_EQ(facet.values.size(), 21U) << facet.field;
-    EXPECT_EQ(facet.values.at(0), (facet_value{"100000", 2, facet_value::type::number}));
-    EXPECT_EQ(facet.values.at(1), (facet_value{"true", 2, facet_value::type::boolean}));
+    // Nine numbers, one boolean and eight other strings; an array counts once for each of its values.
+    EXPECT_EQ(facet.values.size(), 18U) << facet.field;
+    EXPECT_EQ(facet.values.at(0), (facet_value{"true", 3, facet_value::type::boolean}));
+    EXPECT_EQ(facet.values.at(1), (facet_value{"12345", 2, facet_value::type::number}));
     for (auto& one : facet.values) {
       auto narrowed = text_ask_of("*");
       narrowed.filter = filter_text(facet.field, one);

@@ -141,7 +141,7 @@ TEST_F(engine_synonyms, are_used_by_the_query_language_and_not_by_filters) {
   EXPECT_THAT(found("graph -df", search_syntax::query), ElementsAre("usage"));
   search_request request;
   request.query = "disk";
-  request.filter = "df";
+  request.filter = "\"df\"";
   EXPECT_THAT(keys_of(answer_of(engine_, request)), IsEmpty());
 }
 

@@ -273,7 +273,7 @@ TEST(parse_filter, may_be_empty_and_may_only_exclude) {
   EXPECT_EQ(shown(parse_filter("", words)), "everything");
   EXPECT_EQ(shown(parse_filter("  ", words)), "everything");
   EXPECT_EQ(shown(parse_filter("-tags=blue", words)), "(everything & -tags='blue')");
-  EXPECT_EQ(shown(parse_filter("a OR -b", words)), "(a | (everything & -b))");
+  EXPECT_EQ(shown(parse_filter(R"("a" OR -"b")", words)), "(a | (everything & -b))");
   EXPECT_EQ(shown(parse_filter("price<20 in_stock=true", words)), "(price<20 & in_stock=true)");
   EXPECT_NE(shown(parse_filter("(", words)).find("never closed"), std::string::npos);
 }

@@ -80,8 +80,12 @@ struct model {
     case type::number:
     case type::boolean:
     case type::keyword:
-    case type::has_field:
+    case type::has_field: {
+      auto equal = n;
+      equal.op = comparison::equal;
+      if (n.op == comparison::not_equal && matches(d, equal, fields)) return false;
       return std::any_of(d.facts.begin(), d.facts.end(), [&](auto& f) { return fact_fits(f, n); });
+    }
     default: break;
     }
     for (auto& part : d.texts) {
@@ -96,11 +100,16 @@ struct model {
   std::vector<facet_value> facets(const std::string& field, const std::vector<doc_id>& over) const {
     using value = std::tuple<field_fact::type, json_number, std::string>; // types in the order of ties
     std::map<value, std::uint64_t> counts;
+    std::map<std::string, value> numbers; // by their spelling, because such a string counts as the number
+    for (auto d : over)
+      for (auto& f : documents.at(d).facts)
+        if (f.field == field && f.tag == field_fact::type::number)
+          numbers[to_text(f.number)] = {f.tag, f.number, {}};
     for (auto d : over) {
       std::set<value> values;
       for (auto& f : documents.at(d).facts)
         if (f.field == field && f.tag != field_fact::type::long_string)
-          values.insert({f.tag, f.number, f.keyword});
+          values.insert(numbers.contains(f.keyword) ? numbers[f.keyword] : value{f.tag, f.number, f.keyword});
       for (auto& v : values)
         ++counts[v];
     }

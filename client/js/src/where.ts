@@ -13,7 +13,7 @@ export interface Where extends CallOptions, Pick<SearchParameters, "collection" 
   filter: NonNullable<SearchParameters["filter"]>;
   /** Only count. */
   dryRun?: boolean | undefined;
-  /** Refuses a filter that matches words, and skips the values that are no JSON objects. */
+  /** Refuses a filter that matches words, and skips the values that are no JSON objects. The default is true. */
   strict?: boolean | undefined;
   /** Gets the sums so far, every few seconds. */
   onProgress?: ((sums: WhereResult) => void) | undefined;
@@ -43,7 +43,7 @@ const WARNINGS_MAX = 21;
 /** @internal Without `patch`, which is JSON, it deletes. */
 export async function changeWhere(transport: Transport, where: Where, patch?: string): Promise<WhereResult> {
   checkNames(where, "collection", "prefix", "filter", "dryRun", "strict", "onProgress");
-  const { collection, prefix, filter, dryRun, strict, onProgress } = where;
+  const { collection, prefix, filter, dryRun, strict = true, onProgress } = where;
   const target = patch ? "/v1/search/patch" : "/v1/search/delete";
   // The node finishes its batch after this time, and may wait as long for its search and for its write.
   const time = Math.min(transport.settings.timeout / 3, WAIT_MAX);

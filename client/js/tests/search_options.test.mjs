@@ -36,7 +36,7 @@ describe("options of searches", LIMIT, () => {
     await db.bulkSet({ "g/1": { n: 1 }, "g/2": { n: 2 }, "g/3": { n: 3 } });
     assert.equal((await db.patchWhere({ collection: "g", filter: ["n>0"], patch: { model: "a" } })).changed, 3);
     assert.equal((await db.deleteWhere({ prefix: "g/", filter: "n>1", dryRun: true })).matched, 2);
-    const dry = { prefix: "g/", filter: 'n>2 OR n="1"', dryRun: true, strict: true };
+    const dry = { prefix: "g/", filter: 'n>2 OR n="1"', dryRun: true };
     const { firstKeys, warnings } = await db.deleteWhere(dry);
     assert.deepEqual([firstKeys, warnings.length], [["g/3"], 1]);
     await assert.rejects(db.deleteWhere({ ...dry, filter: "model:a" }), /strict/);

@@ -171,13 +171,13 @@ class AsyncSearchMethods(AsyncClientBase):
         collection: Optional[str] = None,
         prefix: Optional[Key] = None,
         dry_run: bool = False,
-        strict: bool = False,
+        strict: bool = True,
     ) -> WhereResult:
         """Deletes the values of a collection or prefix that pass a filter; with ``dry_run`` it only counts them.
 
         It works in batches, however long that takes. After an error, at least its ``done`` values are changed.
         Raises BadSearch for a filter that is empty or looks mistaken, and for keys that are not all indexed.
-        With ``strict`` it also refuses to match words, and skips values that are no JSON objects.
+        Unless ``strict`` is False, it also refuses to match words, and skips values that are no JSON objects.
         """
         return await self._change_where(
             "/v1/search/delete", strict=strict, filter=filter, collection=collection, prefix=prefix, dry_run=dry_run
@@ -191,7 +191,7 @@ class AsyncSearchMethods(AsyncClientBase):
         collection: Optional[str] = None,
         prefix: Optional[Key] = None,
         dry_run: bool = False,
-        strict: bool = False,
+        strict: bool = True,
     ) -> WhereResult:
         """As ``delete_where``, but applies a JSON Merge Patch to each value, as ``patch`` does."""
         patch = decode(*encode(protocol.merge_patch(patch)))  # as ``patch`` would send it

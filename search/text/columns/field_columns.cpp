@@ -1,58 +1,16 @@
 #include "search/text/columns/field_columns.hpp"
 
-#include "base/rfc3339.hpp"
 #include "search/documents/times.hpp"
+#include "search/text/columns/fact_comparison.hpp"
 #include "search/text/columns/sort_value.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cmath>
-#include <limits>
 #include <set>
 #include <utility>
 
 namespace troupe::search {
 
 namespace {
-
-template <class T>
-bool holds(query_node::comparison op, const T& left, const T& right) {
-  using op_t = query_node::comparison;
-  switch (op) {
-  case op_t::equal: return left == right;
-  case op_t::not_equal: return left != right;
-  case op_t::less: return left < right;
-  case op_t::less_equal: return left <= right;
-  case op_t::greater: return left > right;
-  case op_t::greater_equal: return left >= right;
-  }
-  return false;
-}
-
-/// Compares the time that a text spells with that of the node.
-bool holds_for_time(const query_node& node, std::string_view text) {
-  const auto time = parse_rfc3339(text);
-  if (!time) return node.op == query_node::comparison::not_equal;
-  if (const auto rounded = static_cast<double>(*time); rounded != node.number.nearest || node.text.empty())
-    return holds(node.op, rounded, node.number.nearest);
-  // Sorting knows all digits.
-  return holds(node.op, value_of_string(text).text, value_of_string(node.text).text);
-}
-
-/// The numbers that satisfy a comparison, both included; for not_equal the one that does not.
-std::pair<double, double> bounds_of(query_node::comparison op, double number) {
-  using op_t = query_node::comparison;
-  constexpr auto infinity = std::numeric_limits<double>::infinity();
-  switch (op) {
-  case op_t::less: return {-infinity, std::nextafter(number, -infinity)};
-  case op_t::less_equal: return {-infinity, number};
-  case op_t::greater: return {std::nextafter(number, infinity), infinity};
-  case op_t::greater_equal: return {number, infinity};
-  case op_t::equal:
-  case op_t::not_equal: break;
-  }
-  return {number, number};
-}
 
 /// For insert_chosen().
 template <class Fits>
@@ -63,23 +21,38 @@ auto one_by_one(pace pacing, std::size_t work, Fits fits) {
   };
 }
 
-void match_numbers(const slot_table& table, pace pacing, const field_columns::column& c,
-                   const query_node& node, slot_set& out) {
-  const auto exactly = one_by_one(pacing, 3, [&](json_number v) { return holds(node.op, v, node.number); });
-  insert_chosen(c.large_numbers, table, pacing, out, exactly);
-  if (node.number.beyond != 0) return insert_chosen(c.numbers, table, pacing, out, exactly);
-  const auto bounds = bounds_of(node.op, node.number.nearest);
-  insert_chosen(c.numbers, table, pacing, out, [&](std::span<const double> chunk) {
-    const auto bits = bits_between(chunk, bounds.first, bounds.second);
-    return node.op == query_node::comparison::not_equal ? bits ^ all_bits(chunk.size()) : bits;
-  });
+/// Inserts the slots of all facts of a column.
+template <class T>
+void insert_every(const column_of<T>& column, const slot_table& table, pace pacing, slot_set& out) {
+  insert_chosen(column, table, pacing, out, [](auto chunk) { return all_bits(chunk.size()); });
 }
 
-/// A long string differs from all strings and times that a condition may have.
-void match_long_strings(const slot_table& table, pace pacing, const field_columns::column& c,
-                        const query_node& node, slot_set& out) {
-  if (node.op == query_node::comparison::not_equal)
-    insert_chosen(c.long_strings, table, pacing, out, [](auto chunk) { return all_bits(chunk.size()); });
+/// Inserts the slots that have one fact for which all the comparisons hold.
+void insert_matches(const field_columns::column& c, const slot_table& table, pace pacing,
+                    std::span<fact_comparison> all, slot_set& out) {
+  const auto scan = [&](const auto& facts, auto takes_them) {
+    if (!std::ranges::all_of(all, takes_them)) return;
+    insert_chosen(facts, table, pacing, out, [&](auto chunk) {
+      auto bits = all.front().bits(chunk);
+      for (auto& other : all.subspan(1))
+        if (bits != 0) bits &= other.bits(chunk);
+      return bits;
+    });
+  };
+  scan(c.numbers, &fact_comparison::takes_numbers);
+  scan(c.large_numbers, &fact_comparison::takes_numbers);
+  scan(c.booleans, &fact_comparison::takes_booleans);
+  scan(c.keywords, &fact_comparison::takes_keywords);
+  if (std::ranges::all_of(all, &fact_comparison::takes_long_strings))
+    insert_every(c.long_strings, table, pacing, out);
+}
+
+/// Returns whether a document may have several facts in the field.
+bool may_repeat(const field_columns::column& c) {
+  const auto count = [](const auto& facts) { return facts.repeats ? 2 : facts.slots.empty() ? 0 : 1; };
+  return count(c.numbers) + count(c.large_numbers) + count(c.booleans) + count(c.keywords) +
+             count(c.long_strings) >
+         1;
 }
 
 template <class T, class Dropped>
@@ -103,24 +76,6 @@ void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
 
 } // namespace
 
-void field_columns::match_keywords(const slot_table& slots, pace pacing, const column& c,
-                                   const query_node& node, slot_set& out) const {
-  using op_t = query_node::comparison;
-  if (node.op != op_t::equal && node.op != op_t::not_equal) {
-    const std::string_view text = node.text;
-    return insert_chosen(c.keywords, slots, pacing, out, one_by_one(pacing, 10, [&](term_id v) {
-                           return holds(node.op, keyword(v).view(), text);
-                         }));
-  }
-  match_long_strings(slots, pacing, c, node, out);
-  const auto id = keywords_.find(node.text);
-  if (id == term_dictionary::none && node.op == op_t::equal) return;
-  insert_chosen(c.keywords, slots, pacing, out, [&](std::span<const term_id> chunk) {
-    const auto bits = bits_equal(chunk, id);
-    return node.op == op_t::equal ? bits : bits ^ all_bits(chunk.size());
-  });
-}
-
 void field_columns::matches(const slot_table& slots, pace pacing, field_number f, const query_node& node,
                             slot_set& out) const {
   if (f >= limit()) return;
@@ -132,47 +87,35 @@ void field_columns::matches(const slot_table& slots, pace pacing, field_number f
   const auto found = find(f);
   if (!found) return;
   const auto& c = *found;
-  switch (node.tag) {
-  case query_node::type::number:
-    match_numbers(slots, pacing, c, node, out);
-    if (!node.text.empty()) match_keywords(slots, pacing, c, node, out);
-    break;
-  case query_node::type::time: {
-    // Texts repeat, and reading a time takes longer than a comparison.
-    std::vector<std::pair<term_id, bool>> known(4096, {term_dictionary::none, false});
-    insert_chosen(c.keywords, slots, pacing, out, one_by_one(pacing, 40, [&](term_id v) {
-                    auto& cached = known[v % known.size()];
-                    if (cached.first != v) cached = {v, holds_for_time(node, keyword(v).view())};
-                    return cached.second;
-                  }));
-    match_long_strings(slots, pacing, c, node, out);
-    if (!node.text.empty()) break;
-    const auto as_time = one_by_one(pacing, 5, [&](json_number v) {
-      return holds(node.op, static_cast<double>(time_of(v.nearest)) * 1000, node.number.nearest);
-    });
-    insert_chosen(c.numbers, slots, pacing, out, as_time);
-    insert_chosen(c.large_numbers, slots, pacing, out, as_time);
-    break;
+  if (node.tag == query_node::type::has_field) {
+    insert_every(c.numbers, slots, pacing, out);
+    insert_every(c.large_numbers, slots, pacing, out);
+    insert_every(c.booleans, slots, pacing, out);
+    insert_every(c.keywords, slots, pacing, out);
+    return insert_every(c.long_strings, slots, pacing, out);
   }
-  case query_node::type::boolean: {
-    const std::array fits{holds(node.op, false, node.number != 0), holds(node.op, true, node.number != 0)};
-    insert_chosen(c.booleans, slots, pacing, out,
-                  one_by_one(pacing, 1, [&](std::uint8_t v) { return fits[v]; }));
-    if (!node.text.empty()) match_keywords(slots, pacing, c, node, out);
-    break;
-  }
-  case query_node::type::keyword: match_keywords(slots, pacing, c, node, out); break;
-  case query_node::type::has_field: {
-    const auto any = [](auto chunk) { return all_bits(chunk.size()); };
-    insert_chosen(c.numbers, slots, pacing, out, any);
-    insert_chosen(c.large_numbers, slots, pacing, out, any);
-    insert_chosen(c.booleans, slots, pacing, out, any);
-    insert_chosen(c.keywords, slots, pacing, out, any);
-    insert_chosen(c.long_strings, slots, pacing, out, any);
-    break;
-  }
-  default: break;
-  }
+  const auto insert = [&](query_node::comparison op, slot_set& to) {
+    fact_comparison one{node, op, keywords_, pacing};
+    insert_matches(c, slots, pacing, {&one, 1}, to);
+  };
+  if (node.op != query_node::comparison::not_equal || !may_repeat(c)) return insert(node.op, out);
+  slot_set different(slots.end());
+  slot_set equal(slots.end());
+  insert(query_node::comparison::not_equal, different);
+  insert(query_node::comparison::equal, equal);
+  different.subtract(equal);
+  out.unite(different);
+  pacing.spend(4 * out.words());
+}
+
+void field_columns::matches_range(const slot_table& slots, pace pacing, field_number f,
+                                  std::span<const query_node> bounds, slot_set& out) const {
+  const auto c = find(f);
+  if (!c) return;
+  std::vector<fact_comparison> all;
+  for (const auto& one : bounds)
+    all.emplace_back(one, one.op, keywords_, pacing);
+  insert_matches(*c, slots, pacing, all, out);
 }
 
 void field_columns::matches_any(const slot_table& slots, pace pacing, field_number f,
@@ -185,15 +128,18 @@ void field_columns::matches_any(const slot_table& slots, pace pacing, field_numb
   std::set<json_number> large_numbers;
   std::set<std::uint8_t> booleans;
   std::set<std::string, std::less<>> times;
+  absl::flat_hash_set<double> unix_times;
   for (const auto& one : values) {
     pacing.spend(100);
     if (one.tag == type::number && one.number.beyond == 0) numbers.insert(one.number.nearest);
     if (one.tag == type::number && one.number.beyond != 0) large_numbers.insert(one.number);
     if (one.tag == type::boolean) booleans.insert(static_cast<std::uint8_t>(one.number != 0));
-    if (one.tag == type::time)
+    if (one.tag == type::time) {
       times.insert(value_of_string(one.text).text);
-    else if (one.tag == type::keyword || !one.text.empty())
+      unix_times.insert(one.number.nearest);
+    } else if (one.tag == type::keyword || !one.text.empty()) {
       strings.insert(keywords_.find(one.text));
+    }
   }
   strings.erase(term_id{term_dictionary::none});
   const auto scan = [&](const auto& facts, const auto& wanted) {
@@ -209,6 +155,9 @@ void field_columns::matches_any(const slot_table& slots, pace pacing, field_numb
   std::string scratch;
   const auto is_listed = [&](term_id v) { return times.contains(sortable_text(keyword(v).view(), scratch)); };
   insert_chosen(c->keywords, slots, pacing, out, one_by_one(pacing, 200, is_listed));
+  const auto is_listed_time = [&](json_number v) { return unix_times.contains(microseconds_of(v.nearest)); };
+  insert_chosen(c->numbers, slots, pacing, out, one_by_one(pacing, 10, is_listed_time));
+  insert_chosen(c->large_numbers, slots, pacing, out, one_by_one(pacing, 10, is_listed_time));
 }
 
 bool field_columns::has_any(const slot_table& slots, field_number f, const slot_set& among) const {

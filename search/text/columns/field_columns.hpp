@@ -45,9 +45,13 @@ public:
   void copy(const slot_table& slots, field_number f, slot_t from, slot_t to);
 
   /// Adds to `out` the slots, live or not, that have a fact of this field that satisfies the comparison in
-  /// `node` and has its type; with type has_field, those that have any fact of this field.
+  /// `node`, and for `!=` have no equal one. With type has_field, adds those that have any fact of this
+  /// field.
   void matches(const slot_table& slots, pace pacing, field_number f, const query_node& node,
                slot_set& out) const;
+  /// The same for the bounds of a range, which one fact has to satisfy together. `bounds` is not empty.
+  void matches_range(const slot_table& slots, pace pacing, field_number f, std::span<const query_node> bounds,
+                     slot_set& out) const;
   /// The same for any of these comparisons for equality, in one scan.
   void matches_any(const slot_table& slots, pace pacing, field_number f, std::span<const query_node> values,
                    slot_set& out) const;
@@ -101,8 +105,6 @@ private:
   term_id replace(const keyword_in_value& keyword, term_id id);
 
   term_id read_keyword(index_reader& in, field_number f, std::size_t fact, std::vector<term_id>& by_code);
-  void match_keywords(const slot_table& slots, pace pacing, const column& c, const query_node& node,
-                      slot_set& out) const;
 
   paged_array<packed_facts> packed_; ///< by field number; empty for those in unpacked_
   absl::flat_hash_map<field_number, std::unique_ptr<column>> unpacked_;

@@ -18,11 +18,15 @@ struct counted_key {
   friend bool operator==(const counted_key&, const counted_key&) = default;
 };
 
+// These values of counted_key::more tell the other facts from numbers, which use 16 bits of it.
+constexpr std::uint32_t boolean_mark = 1 << 16;
+constexpr std::uint32_t keyword_mark = 2 << 16;
+
 counted_key key_of_fact(std::uint32_t keyword) {
-  return {keyword};
+  return {keyword, keyword_mark};
 }
 counted_key key_of_fact(std::uint8_t boolean) {
-  return {boolean};
+  return {boolean, boolean_mark};
 }
 counted_key key_of_fact(double number) {
   return {std::bit_cast<std::uint64_t>(number)};
@@ -34,6 +38,13 @@ json_number number_of_key(counted_key key) {
   json_number number{std::bit_cast<double>(key.bits)};
   number.beyond = static_cast<std::int16_t>(key.more);
   return number;
+}
+
+/// Returns the key of the number or boolean that a facet writes as this text, if there is one.
+std::optional<counted_key> key_of_spelling(std::string_view text) {
+  if (text == "true" || text == "false") return key_of_fact(static_cast<std::uint8_t>(text == "true"));
+  const auto number = is_json_number(text) ? parse_json_number(text) : std::nullopt;
+  return number && to_text(*number) == text ? std::optional{key_of_fact(*number)} : std::nullopt;
 }
 
 /// Returns a vector of `count` equal numbers. Many megabytes take a while, so it can be interrupted.
@@ -63,6 +74,7 @@ public:
     if (keys_.size() * 2 > cells_.size()) grow();
     return size() - 1;
   }
+  bool contains(counted_key key) { return cell_of(key) != unused; }
   std::uint32_t size() const { return static_cast<std::uint32_t>(keys_.size()); }
   counted_key key(std::uint32_t number) const { return keys_[number]; }
 
@@ -113,38 +125,60 @@ std::uint32_t small_number(json_number /*large*/, std::uint32_t end) {
   return end;
 }
 
-/// Calls use(key, count) for each different value.
-template <class T, class Use>
-void count_values(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
-                  const slot_groups* groups, Use use) {
-  if (column.slots.empty()) return;
-  key_numbers values{pacing};
-  std::vector<std::uint32_t> counts;
-  const auto number_of = [&](T v) {
-    const auto number = values.of(key_of_fact(v));
-    if (number == counts.size()) counts.push_back(0);
-    return number;
-  };
-  if (groups == nullptr) {
-    each_among(column, table, pacing, among, 30, [&](slot_t, T v) { ++counts[number_of(v)]; });
-  } else {
-    // Most facets have few values. A bit tells whether a group has had one of the first 32.
-    auto seen = filled(groups->count() + 1, 0, pacing);
-    key_numbers further_pairs{pacing};
-    each_among(column, table, pacing, among, 100, [&](slot_t s, T v) {
-      const auto number = number_of(v);
-      if (auto& bits = seen[groups->of(s)]; number < 32) {
-        counts[number] += ~bits >> number & 1;
+/// Counts the documents, or their groups, that have each value of a field.
+class value_counts {
+public:
+  /// `may_repeat` says that several facts of one document may be added with the same key.
+  value_counts(const slot_table& table, pace pacing, const slot_set& among, const slot_groups* groups,
+               bool may_repeat)
+      : table_(table), pacing_(pacing), among_(among), groups_(groups), values_(pacing) {
+    if (groups == nullptr && !may_repeat) return;
+    seen_ = filled(groups != nullptr ? groups->count() + 1 : table.end(), 0, pacing);
+    further_pairs_.emplace(pacing);
+  }
+
+  /// Counts each fact of the column as the value key_of(fact).
+  template <class T, class KeyOf>
+  void add(const column_of<T>& column, KeyOf key_of) {
+    if (!further_pairs_)
+      return each_among(column, table_, pacing_, among_, 30,
+                        [&](slot_t, T v) { ++counts_[number_of(key_of(v))]; });
+    each_among(column, table_, pacing_, among_, 100, [&](slot_t s, T v) {
+      const auto number = number_of(key_of(v));
+      const auto owner = groups_ != nullptr ? groups_->of(s) : s;
+      if (auto& bits = seen_[owner]; number < 32) {
+        counts_[number] += ~bits >> number & 1;
         bits |= 1U << number;
-      } else if (const auto known = further_pairs.size();
-                 further_pairs.of({groups->of(s), number}) == known) {
-        ++counts[number];
+      } else if (const auto known = further_pairs_->size(); further_pairs_->of({owner, number}) == known) {
+        ++counts_[number];
       }
     });
   }
-  for (std::uint32_t number = 0; number < values.size(); ++number)
-    use(values.key(number), counts[number]);
-}
+  bool contains(counted_key key) { return values_.contains(key); }
+  /// Calls use(key, count) for each different value.
+  template <class Use>
+  void each(Use use) const {
+    for (std::uint32_t number = 0; number < values_.size(); ++number)
+      use(values_.key(number), counts_[number]);
+  }
+
+private:
+  std::uint32_t number_of(counted_key key) {
+    const auto number = values_.of(key);
+    if (number == counts_.size()) counts_.push_back(0);
+    return number;
+  }
+
+  const slot_table& table_;
+  pace pacing_;
+  const slot_set& among_;
+  const slot_groups* groups_;
+  key_numbers values_;
+  std::vector<std::uint32_t> counts_; ///< by the number of the value
+  /// Most facets have few values. A bit tells whether a group or document has had one of the first 32.
+  std::vector<std::uint32_t> seen_;
+  std::optional<key_numbers> further_pairs_; ///< the same for other values; none if every fact counts
+};
 
 /// The `limit` most frequent values, in a heap with the last of them on top. Ties are in ascending order.
 template <class Value>
@@ -229,35 +263,43 @@ facet_counts count_facet(const inverted_index& index, pace pacing, std::string_v
   facet_counts out;
   const auto c = index.columns().find(index.fields().find(field));
   if (c == nullptr) return out;
-  const auto& table = index.slots();
-  const auto count = [&](const auto& column, auto use) {
-    count_values(column, table, pacing, among, groups, use);
-  };
+  const bool is_mixed =
+      !c->keywords.slots.empty() &&
+      !(c->numbers.slots.empty() && c->large_numbers.slots.empty() && c->booleans.slots.empty());
+  value_counts counts{index.slots(), pacing, among, groups, is_mixed};
+  const auto own_key = [](auto fact) { return key_of_fact(fact); };
+  counts.add(c->numbers, own_key);
+  counts.add(c->large_numbers, own_key);
+  counts.add(c->booleans, own_key);
+  if (is_mixed)
+    counts.add(c->keywords, [&](term_id id) {
+      pacing.spend(100);
+      const auto spelt = key_of_spelling(index.columns().keyword(id).view());
+      return spelt && counts.contains(*spelt) ? *spelt : key_of_fact(id);
+    });
+  else
+    counts.add(c->keywords, own_key);
 
   most_frequent<json_number> numbers{limit, pacing};
-  const auto offer_number = [&](counted_key key, std::uint32_t n) {
-    const auto v = number_of_key(key);
-    numbers.offer(v, n, [&] { return !is_listed || is_listed(to_text(v)); });
-    if (!out.range) out.range.emplace(v, v);
-    *out.range = {std::min(out.range->first, v), std::max(out.range->second, v)};
-  };
-  count(c->numbers, offer_number);
-  count(c->large_numbers, offer_number);
-  numbers.append_to(out.values, facet_value::type::number, [](json_number v) { return to_text(v); });
-
   most_frequent<bool> booleans{limit, pacing};
-  count(c->booleans, [&](counted_key key, std::uint32_t n) {
-    booleans.offer(key.bits != 0, n,
-                   [&] { return !is_listed || is_listed(key.bits != 0 ? "true" : "false"); });
+  most_frequent<keyword_text> strings{limit, pacing};
+  counts.each([&](counted_key key, std::uint32_t n) {
+    if (key.more == keyword_mark) {
+      const auto text = index.columns().keyword(static_cast<term_id>(key.bits));
+      strings.offer(text, n, [&] { return !is_listed || is_listed(text.view()); });
+    } else if (key.more == boolean_mark) {
+      booleans.offer(key.bits != 0, n,
+                     [&] { return !is_listed || is_listed(key.bits != 0 ? "true" : "false"); });
+    } else {
+      const auto v = number_of_key(key);
+      numbers.offer(v, n, [&] { return !is_listed || is_listed(to_text(v)); });
+      if (!out.range) out.range.emplace(v, v);
+      *out.range = {std::min(out.range->first, v), std::max(out.range->second, v)};
+    }
   });
+  numbers.append_to(out.values, facet_value::type::number, [](json_number v) { return to_text(v); });
   booleans.append_to(out.values, facet_value::type::boolean,
                      [](bool v) { return std::string{v ? "true" : "false"}; });
-
-  most_frequent<keyword_text> strings{limit, pacing};
-  count(c->keywords, [&](counted_key key, std::uint32_t n) {
-    const auto text = index.columns().keyword(static_cast<term_id>(key.bits));
-    strings.offer(text, n, [&] { return !is_listed || is_listed(text.view()); });
-  });
   strings.append_to(out.values, facet_value::type::string,
                     [](const keyword_text& v) { return std::string{v.view()}; });
 

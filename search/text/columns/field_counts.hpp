@@ -40,7 +40,8 @@ struct facet_counts {
 /// Returns the `limit` most frequent values of a field among these slots, which must be live. With `groups`,
 /// made from the same slots, a value counts once for each group that has it. The caller's `is_listed` gets
 /// the text of a value and says whether to list it; an empty function lists all. Strings of more than
-/// keyword_bytes_max bytes are not counted.
+/// keyword_bytes_max bytes are not counted. A string that spells a number or boolean which is counted too, as
+/// "20" does, counts as that value.
 facet_counts count_facet(const inverted_index& index, pace pacing, std::string_view field,
                          const slot_set& among, std::size_t limit, const slot_groups* groups = nullptr,
                          const std::function<bool(std::string_view)>& is_listed = {});

@@ -324,6 +324,9 @@ private:
     if (n.children.size() > scanned_values_max && n.children.back().continues_list) {
       if (const auto f = index_.fields().find(n.children.back().field))
         index_.columns().matches_any(index_.slots(), view_.pacing(), *f, n.children, set);
+    } else if (n.is_range) {
+      if (const auto f = index_.fields().find(n.children.front().field))
+        index_.columns().matches_range(index_.slots(), view_.pacing(), *f, n.children, set);
     } else if (n.tag == type::any_of) {
       for (auto& child : n.children)
         add_facts(child, set);

@@ -99,6 +99,8 @@ def delete_range(run, prefix):
 def by_filter(run, prefix, condition, dry_run=False, **members):
     """Patches the matching values with `members`, or deletes them if there are none."""
     body = {"prefix": prefix, "filter": condition, "dry_run": dry_run, **({"patch": members} if members else {})}
+    if ":" in condition:
+        body["strict"] = False  # Otherwise a change refuses to match words.
     answer = run.nodes.send(run.node, f"POST /v1/search/{'patch' if members else 'delete'}", body, _token(run, prefix))
     field = "title" if condition.startswith("title") else "n"
     known = any(isinstance(entry.value, dict) and field in entry.value for entry in run.model.under(prefix).values())

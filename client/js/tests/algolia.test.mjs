@@ -225,18 +225,27 @@ describe("Algolia's parameters", LIMIT, () => {
       ['category:"x\\" OR price>0"', []],
       [" ", [1, 2, 3]],
     ]) {
-      const { found, warnings } = await ask({ filters }, { filterSyntax: "algolia" });
+      const { found, warnings } = await ask({ filters });
       assert.deepEqual([found, warnings], [expected, []], filters);
     }
     for (const filters of ["category:Audio Books", "price < cheap", "(new", "new AND", 'a:"b', "(".repeat(10_000)])
-      await assert.rejects(ask({ filters }, { filterSyntax: "algolia" }), InvalidRequest);
+      await assert.rejects(ask({ filters }), InvalidRequest);
   });
 
-  it("keep troupe's language of filters as the default, with a hint", async () => {
-    const { found, warnings } = await ask({ filters: 'category:"Audio"' });
-    assert.deepEqual([found, warnings.length], [[1, 2], 1]);
-    assert.deepEqual((await ask({ filters: 'category:"Audio"' }, { filterSyntax: "troupe" })).warnings, []);
-    assert.deepEqual((await ask({ filters: 'has:price opens="12:30"' })).warnings, []);
+  it("read filters in troupe's language on request", async () => {
+    const { found, warnings } = await ask({ filters: 'category:"Audio"' }, { filterSyntax: "troupe" });
+    assert.deepEqual([found, warnings], [[1, 2], []]);
+  });
+
+  it("want one element of an array within the bounds of a slider", async () => {
+    await db.bulkSet({ "s/1": { sizes: [36, 46] }, "s/2": { sizes: [36, 40] }, "s/3": { sizes: 41 } });
+    for (const [params, expected] of [
+      [{ numericFilters: ["sizes>=39", "sizes<=41"] }, [2, 3]],
+      [{ numericFilters: ["sizes<=41", "sizes!=41", "sizes>=39"] }, [2]],
+      [{ numericFilters: ["sizes:39 TO 41"] }, [2, 3]],
+      [{ filters: "sizes:39 TO 41" }, [2, 3]],
+    ])
+      assert.deepEqual((await ask(params, {}, "s")).found, expected, JSON.stringify(params));
   });
 
   it("return a full page although the node cuts a large answer short", async () => {

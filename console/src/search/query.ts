@@ -136,8 +136,10 @@ function filterOf({ filter, ticked, ranges }: Query, except?: string): string | 
     if (field !== except && values.length > 0) parts.push(values.map((one) => one.filter).join(" OR "));
   }
   for (const [field, { min, max }] of ranges) {
-    if (min) parts.push(`${fieldName(field)}>=${numberIn(min)}`);
-    if (max) parts.push(`${fieldName(field)}<=${numberIn(max)}`);
+    // One element of an array has to meet both bounds.
+    if (min && max) parts.push(`${numberIn(min)}<=${fieldName(field)}<=${numberIn(max)}`);
+    else if (min) parts.push(`${fieldName(field)}>=${numberIn(min)}`);
+    else if (max) parts.push(`${fieldName(field)}<=${numberIn(max)}`);
   }
   return parts.length > 1 ? parts.map((part) => `(${part})`).join(" ") : parts[0];
 }

@@ -80,6 +80,8 @@ CORRECTED = {
         "test_cli_import.py::test_lines_with_key_and_value_are_read_as_a_dump_by_default",
         *(f"test_cli_files.py::test_a_mistake_is_named_with_its_place_in_the_file[{case}]"
           for case in ("body", "body without indent", "array", "lines", "txn")))},
+    ("javascript-new-library", "algolia.test.mjs::keep troupe's language of filters as the default, with a hint"):
+        "InstantSearch's `filters` is read as Algolia does",
     **{test: "The Python and JavaScript clients need nodes of 0.6.0 or later" for test in (
         *(("python-unit", f"test_vectors.py::test_{name}") for name in (
             "an_older_node_gets_vectors_as_lists_and_values_unchanged",

@@ -2,7 +2,7 @@
 
 import { InvalidRequest } from "../errors.js";
 import { quoted } from "../search.js";
-import { equality } from "./conditions.js";
+import { equality, range } from "./conditions.js";
 import type { Warn } from "./warnings.js";
 
 const DEPTH_MAX = 16;
@@ -80,7 +80,7 @@ class Parser {
     if (!this.takes(/^:$/)) return equality("_tags", field);
     const value = this.text("a value");
     if (!this.takes(/^TO$/)) return equality(field, value);
-    return `(${quoted(field)}>=${this.number(value)} ${quoted(field)}<=${this.number(this.text("a number"))})`;
+    return range(field, this.number(value), this.number(this.text("a number")));
   }
 
   private takes(sign: RegExp): string | undefined {

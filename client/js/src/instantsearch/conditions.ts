@@ -38,14 +38,33 @@ export function facetCondition(condition: string, known: readonly string[]): str
 
 export const tagCondition = (tag: string): string => signedEquality("_tags", tag);
 
+/** One element of an array has to meet both bounds. */
+export const range = (field: string, from: string, to: string): string => `(${quoted(field)}:[${from} TO ${to}])`;
+
+const COMPARISON = /^(.*?)\s*([<>!]=|[<>=])\s*(-?[\d.]+(?:e[+-]?\d+)?)$/s;
+
 /** "price>=10", or "price:10 TO 20" */
-export function numericCondition(condition: string): string {
-  const [, ranged, from, to] = /^(.*?)\s*:\s*(\S+)\s+TO\s+(\S+)$/s.exec(condition) ?? [];
-  if (ranged !== undefined) return `(${numericCondition(`${ranged}>=${from}`)} ${numericCondition(`${ranged}<=${to}`)})`;
-  const [, field, comparison] = /^(.*?)\s*((?:[<>!]=|[<>=])\s*-?[\d.]+(?:e[+-]?\d+)?)$/s.exec(condition) ?? [];
+function numericCondition(condition: string): string {
+  const [, ranged, from = "", to = ""] = /^(.*?)\s*:\s*([-+\d.e]+)\s+TO\s+([-+\d.e]+)$/s.exec(condition) ?? [];
+  if (ranged !== undefined) return range(ranged, from, to);
+  const [, field, sign = "", number = ""] = COMPARISON.exec(condition) ?? [];
   if (field === undefined)
     throw new InvalidRequest(`the numeric filter "${condition}" is not of the form field<number`);
-  return quoted(field) + (comparison ?? "");
+  return quoted(field) + sign + number;
+}
+
+/** A slider sends its bounds apart, as "price>=10" and "price<=20". They become one range. */
+export function numericConditions(given: Conditions | undefined): (string | string[])[] {
+  const all = conditionsOf(given);
+  const parts = all.map((one) => (typeof one === "string" ? COMPARISON.exec(one) : null));
+  const bound = (field: string, sign: string) => parts.find((one) => one?.[1] === field && one[2] === sign);
+  return all.flatMap((one, at): (string | string[])[] => {
+    if (typeof one !== "string") return [one.map(numericCondition)];
+    const field = parts[at]?.[1] ?? "";
+    const [low, high] = [bound(field, ">="), bound(field, "<=")];
+    if (!low || !high || (parts[at] !== low && parts[at] !== high)) return [numericCondition(one)];
+    return parts[at] === low ? [range(field, low[3] ?? "", high[3] ?? "")] : [];
+  });
 }
 
 const leavesOf = (given: Conditions): string[] => (typeof given === "string" ? [given] : given.flatMap(leavesOf));

@@ -3,7 +3,7 @@
 import { listOf } from "../options.js";
 import type { SearchParameters } from "../search.js";
 import { fromAlgolia } from "./algolia_filters.js";
-import { conditionsOf, facetCondition, numericCondition, optionalBoosts, tagCondition } from "./conditions.js";
+import { conditionsOf, facetCondition, numericConditions, optionalBoosts, tagCondition } from "./conditions.js";
 import { warnOfIgnored } from "./ignored.js";
 import { fieldOf, placeOf } from "./places.js";
 import { type Asked, type InstantSearchParameters, pageOf } from "./requests.js";
@@ -18,7 +18,7 @@ const PAGE_HITS_MAX = 1000;
 export interface IndexOptions extends SearchParameters {
   /** The field of geo searches, whose points become the `_geoloc` of hits. Needed if values have several. */
   geoField?: string | undefined;
-  /** The language of the parameter `filters`. The default is troupe's. */
+  /** The language of the parameter `filters`. The default is Algolia's. */
   filterSyntax?: "troupe" | "algolia" | undefined;
 }
 
@@ -47,14 +47,6 @@ export function optionsOf(indexName: string, { indexes = {}, ...common }: Adapte
     sort: order.length > 0 ? order.join(":") : own.sort,
     geoField: own.geoField ?? own.near?.field ?? own.box?.field,
   };
-}
-
-function ownFilter(filters: string | undefined, syntax: IndexOptions["filterSyntax"], warn: Warn): string | undefined {
-  if (syntax === "algolia") return fromAlgolia(filters ?? "", warn);
-  const unquoted = filters?.replace(/"(?:[^"\\]|\\.)*"/gs, '""') ?? "";
-  if (syntax === undefined && /(?:^|[\s(])-?(?!has:)(?:\p{L}[\p{L}\d_.-]*|""):[^=<>![*]/u.test(unquoted))
-    warn('filters: field:value looks for words in the field. For whole values, set the option filterSyntax: "algolia"');
-  return filters;
 }
 
 const isPlain = ({ mode, syntax }: IndexOptions) => mode !== "semantic" && syntax !== "query";
@@ -92,9 +84,9 @@ function searchOf({ indexName, params }: Asked, { options, warn, facets }: Conte
   const limit = Math.min(params.maxValuesPerFacet ?? 100, FACET_VALUES_MAX);
   const filter = [
     ...conditionsOf(own.filter),
-    ...conditionsOf(ownFilter(params.filters, filterSyntax, warn)),
+    ...conditionsOf(filterSyntax === "troupe" ? params.filters : fromAlgolia(params.filters ?? "", warn)),
     ...conditionsOf(params.facetFilters, (one) => facetCondition(one, facets)),
-    ...conditionsOf(params.numericFilters, numericCondition),
+    ...numericConditions(params.numericFilters),
     ...conditionsOf(params.tagFilters, tagCondition),
   ];
   const place = placeOf(params, geoField, warn);

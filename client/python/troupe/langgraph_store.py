@@ -55,7 +55,8 @@ _BYTES_OF_A_NUMBER = 24  #: of a vector, at most, in JSON
 class TroupeStore(BaseStore):
     """Keeps items in a collection, which its first use creates. The async methods run in threads.
 
-    A query searches by meaning if there is an ``index``: with its "embed" and "dims", or else with the node's model.
+    A query only orders the items: those that it finds come first, and the others follow without a score, newest first.
+    It searches by meaning if there is an ``index``: with its "embed" and "dims", or else with the node's model.
     Without an ``index`` it searches by words. With ``index=False`` a search ignores its query, as LangGraph's own
     stores do without an index. TTLs are in minutes, as everywhere in LangGraph.
     """
@@ -170,18 +171,25 @@ class TroupeStore(BaseStore):
 
     def _search(self, op: SearchOp, vector: Any) -> list[SearchItem]:
         prefix, filter = self._key(op.namespace_prefix, ""), filter_of(op.filter or {}, "value")
-        ranks = bool(op.query) and self._takes_queries
         check_page(op.limit, op.offset)
-        found: Sequence[Any] = (
-            self._best(op, vector, prefix, filter) if ranks else self._newest(prefix, filter, op.limit, op.offset)
-        )
+        end = op.offset + op.limit
+        best = self._best(op, vector, prefix, filter) if op.query and self._takes_queries else []
+        scores = {hit.key: hit.score for hit in best}
+        if not best:
+            found = self._newest(prefix, filter, op.limit, op.offset)
+        elif len(best) < end:
+            others = [one for one in self._newest(prefix, filter, end, 0) if one.key not in scores]
+            found = [*best, *others][op.offset:end]
+        else:
+            found = best[op.offset:end]
         if op.refresh_ttl:
             self._refresh(found)
-        return [SearchItem(**self._members(one), score=one.score if ranks else None) for one in found]
+        return [SearchItem(**self._members(one), score=scores.get(one.key)) for one in found]
 
     def _best(self, op: SearchOp, vector: Any, prefix: str, filter: Filter) -> Sequence[Hit]:
-        """Searches again for more hits while some are the values of other programs."""
-        depth = end = op.offset + op.limit
+        """The hits from the first to the end of the page. Searches for more while some are values of other programs."""
+        end = op.offset + op.limit
+        depth = min(end, RESULTS_MAX)
         while True:
             hits = self._index.search(
                 op.query if vector is None else None, "text" if self.index_config is None else "semantic", depth,
@@ -189,7 +197,7 @@ class TroupeStore(BaseStore):
             )
             items = [hit for hit in hits if _is_item(hit.value)]
             if len(items) >= end or len(hits) < depth or depth >= RESULTS_MAX:
-                return items[op.offset:end]
+                return items
             depth = min(2 * depth, RESULTS_MAX)
 
     def _newest(self, prefix: str, filter: Filter, limit: int, offset: int) -> Sequence[Hit | protocol.Item]:

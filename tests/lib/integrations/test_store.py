@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 from langgraph.store.base import GetOp, PutOp
+from langgraph.store.memory import InMemoryStore
 from samples import AWKWARD, Letters, at_most_requests
 from support.access import new_user, start_with_access_control
 from support.cluster import Cluster
@@ -69,8 +70,34 @@ def test_a_query_finds_the_indexed_items_of_a_namespace(db: DatabaseClient, name
     store.put(A, "other field", {"fact": query, "note": "Lives in Oslo"}, index=["note"])
     store.put(("ab",), "other namespace", {"fact": query})
     found = store.search(A, query=query)
-    assert found[0].key == "nuts" and found[0].score > 0 and "hidden" not in keys(found)
-    assert len(store.search(A)) == 4
+    assert found[0].key == "nuts" and found[0].score > 0
+    assert {one.key: one.score for one in found}["hidden"] is None
+    assert len(found) == len(store.search(A)) == 4
+
+
+@pytest.mark.parametrize("index", [None, {}, {"embed": Letters(), "dims": 3}])
+def test_a_query_orders_the_items_and_leaves_none_out(db: DatabaseClient, name: str, index: Any) -> None:
+    store, reference = TroupeStore(db, name, index=index), InMemoryStore(index=index or None)
+    for one in (store, reference):
+        one.put(A, "best", {"fact": "xyz", "n": 1})
+        one.put(A, "not indexed", {"fact": "xyz", "n": 2}, index=False)
+        one.put(A, "second", {"fact": "xyz is one of the many brands that she has tried", "n": 3})
+        one.put(A, "unrelated", {"fact": "Has a box", "n": 4})
+        one.put(A, "newest", {"n": 5}, index=False)
+        one.put(("ab",), "other namespace", {"fact": "xyz", "n": 6})
+    for query in ("xyz", "Pizza tonight?"):
+        for filter in (None, {"n": {"$gt": 1}}):
+            found = keys(store.search(A, query=query, filter=filter))
+            assert sorted(found) == sorted(keys(reference.search(A, query=query, filter=filter)))
+            for limit in (1, 2, 3):
+                offsets = range(0, 7, limit)
+                pages = [store.search(A, query=query, filter=filter, limit=limit, offset=at) for at in offsets]
+                assert [key for page in pages for key in keys(page)] == found
+    ranked = store.search(A, query="xyz")
+    scores = [one.score for one in ranked if one.score is not None]
+    assert scores == sorted(scores, reverse=True) and len(scores) == (2 if index is None else 3)
+    others = ["newest", "unrelated", "not indexed"] if index is None else ["newest", "not indexed"]
+    assert keys(ranked[len(scores):]) == others
 
 
 def test_async_methods_search_with_a_custom_embedding_function(db: DatabaseClient, name: str) -> None:
@@ -82,8 +109,8 @@ def test_async_methods_search_with_a_custom_embedding_function(db: DatabaseClien
         await store.abatch([PutOp(A, "1", {"parts": ["x", "z"]}), PutOp(A, "3", {})])
         await store.aput(A, "2", {"parts": ["yz"]})
         for _ in range(2):  # a search renews the TTL, which must keep the vectors
-            found = [(one.key, round(one.score, 2)) for one in await store.asearch(A, query="z")]
-            assert found == [("1", 1), ("2", 0.71)]
+            found = [(one.key, one.score and round(one.score, 2)) for one in await store.asearch(A, query="z")]
+            assert found == [("1", 1), ("2", 0.71), ("3", None)]
 
     asyncio.run(use())
 
@@ -160,6 +187,7 @@ def test_a_listing_returns_more_than_ten_thousand_items(store: TroupeStore) -> N
     everything = keys(store.search(A, limit=20_000))
     assert len(set(everything)) == 10_050
     assert keys(store.search(A, offset=9_990)) + keys(store.search(A, offset=10_000)) == everything[9_990:10_010]
+    assert len(set(keys(store.search(A, query="x", limit=20_000)))) == 10_050
     assert len(store.search(A, query="x", filter={"tags": {"$ne": [1, "x"]}}, limit=30, offset=5)) == 30
     assert sorted(keys(store.search(A, query="x", filter={"tags": [1, "x"]}))) == ["00001", "05001", "10001"]
 
@@ -178,9 +206,9 @@ def test_very_long_or_unusual_text_is_accepted_as_a_query(db: DatabaseClient, na
     store.put(A, "nuts", {"fact": "Allergic to peanuts"})
     pasted = " ".join(f"wört{n}" for n in range(20_000))
     for message in (f"{pasted} peanuts?", f"Peanuts? {pasted}", "peanuts".join([" so " * 9000] * 2), "peanuts \ud83d"):
-        assert keys(store.search(A, query=message)) == ["nuts"]
+        assert [(one.key, one.score is not None) for one in store.search(A, query=message)] == [("nuts", True)]
     for message in ("?", " ", "\0", "語" * 9000):
-        assert len(store.search(A, query=message)) <= 1
+        assert keys(store.search(A, query=message)) == ["nuts"]
 
 
 @pytest.mark.parametrize("options", [{"index": {"dims": 3}}, {"index": {"field": []}}, {"ttl": {"ttl": 1}}, {"ttl": 5}])

@@ -31,6 +31,15 @@ export function sleep(delay: number, signal?: AbortSignal, idle = false): Promis
   });
 }
 
+/** Waits until `event` settles, `delay` is over or the signal aborts, and keeps Node running for that long. */
+export async function waitFor(event: Promise<unknown>, delay: number, signal?: AbortSignal): Promise<void> {
+  const over = new AbortController();
+  const unfollow = follow(signal, over);
+  await Promise.race([Promise.allSettled([event]), sleep(delay, over.signal)]);
+  over.abort();
+  unfollow();
+}
+
 /** Aborts `follower` with `signal`, until the result is called. Node 18 lacks `AbortSignal.any`. */
 export function follow(signal: AbortSignal | undefined, follower: AbortController): () => void {
   const abort = () => follower.abort(signal?.reason);

@@ -1,12 +1,12 @@
 // Sends requests with `fetch`, as `Attempts` decides.
 
 import { type Attempt, Attempts, Memory, NoAnswer } from "./attempts.js";
-import { OutcomeUnknown } from "./errors.js";
+import { OutcomeUnknown, Unavailable } from "./errors.js";
 import type { CallOptions } from "./options.js";
 import { type Answer, jsonIn, type Request } from "./protocol.js";
 import { causeOf, failureOf, resendsByItself, sentOnce } from "./runtime.js";
 import type { Settings } from "./settings.js";
-import { after, follow, now, sleep } from "./time.js";
+import { after, follow, now, sleep, waitFor } from "./time.js";
 
 export interface Limits extends CallOptions {
   /** Ends the call earlier than the client's timeout. */
@@ -14,24 +14,33 @@ export interface Limits extends CallOptions {
   /** As `within`, but each node gets its share of this time only. */
   timeout?: number;
   memory?: Memory;
+  /** The pauses between its attempts do not keep Node running. */
+  idle?: boolean;
 }
 
 /** A node that has answered within this time is likely to be there. */
 const RECENTLY = 1000;
+/** For which a write waits for the starts of watches, at most. */
+const HOLD_MAX = 5000;
 
 export class Transport {
   readonly memory = new Memory();
   /** By address, until an attempt fails. */
   private readonly answeredAt = new Map<string, number>();
+  /** The unanswered first requests of watches that no write has overtaken. */
+  private readonly starts = new Set<Promise<Answer>>();
 
   constructor(readonly settings: Settings) {}
 
   /** Returns the answer, even an error. Throws `Unavailable`, `OutcomeUnknown` or the reason of the signal. */
   async call(
     request: Request,
-    { signal, within, timeout = Infinity, memory = this.memory }: Limits = {},
+    { signal, within, timeout = Infinity, memory = this.memory, idle }: Limits = {},
   ): Promise<Answer> {
     const settings = timeout < this.settings.timeout ? { ...this.settings, timeout } : this.settings;
+    // Repeatable writes change no key, and renewals of leases are urgent.
+    if (this.starts.size > 0 && request.write && !request.repeatable)
+      await this.holdWrite(Math.min(within ?? Infinity, settings.timeout), signal);
     const attempts = new Attempts(request, settings, memory, now(), within);
     for (;;) {
       if (signal?.aborted && attempts.inDoubt)
@@ -50,8 +59,29 @@ export class Transport {
         if (attempts.answered(answer, now())) return answer;
       }
       const pause = attempts.pause(now());
-      if (pause > 0) await sleep(pause, signal);
+      if (pause > 0) await sleep(pause, signal, idle);
     }
+  }
+
+  /** Sends the first request of a watch, which later writes wait for. Throws `Unavailable` if one has not waited. */
+  async start(request: Request, limits: Limits): Promise<Answer> {
+    const start = this.call(request, { ...limits, idle: true });
+    this.starts.add(start);
+    try {
+      const answer = await start;
+      if (this.starts.has(start)) return answer;
+      throw new Unavailable("the watch began too late, and may have missed a write of this client");
+    } finally {
+      this.starts.delete(start);
+    }
+  }
+
+  /** Waits for the starts of watches, for at most half of the time that the write is allowed. */
+  private async holdWrite(allowed: number, signal?: AbortSignal): Promise<void> {
+    const starts = [...this.starts];
+    await waitFor(Promise.allSettled(starts), Math.min(allowed / 2, HOLD_MAX), signal);
+    signal?.throwIfAborted();
+    starts.forEach((start) => this.starts.delete(start));
   }
 
   /** The body of a successful answer, whose warnings go to `onWarning` if the request writes. */

@@ -6,7 +6,7 @@ import { type CallOptions, checkNames, type Duration, milliseconds, wholeNumber 
 import { type Answer, flag, isFromOtherCluster, jsonIn, type Query, type Request, targetOf } from "./protocol.js";
 import { NEWEST_REVISION } from "./ranges.js";
 import type { Settings } from "./settings.js";
-import { Deadline, follow, sleep } from "./time.js";
+import { Deadline, sleep, waitFor } from "./time.js";
 import type { Transport } from "./transport.js";
 import { checkedBound, checkedKey, type Item, itemOf, type Key, type MediaType, type WireItem } from "./values.js";
 
@@ -24,7 +24,7 @@ export interface WatchOptions extends CallOptions {
   values?: boolean | undefined;
   /** Adds to each event what the key was before. */
   previous?: boolean | undefined;
-  /** That of the first event. By default the one after `start()` or the first step of the iteration. */
+  /** That of the first event. By default the watch begins at the call of `watch`. */
   fromRevision?: number | undefined;
   /** The iteration ends when nothing has happened for so long, and may be repeated. */
   timeout?: Duration | undefined;
@@ -128,6 +128,11 @@ export class Watch<T = unknown> implements AsyncIterableIterator<WatchEvent<T>> 
   private connected = false;
   private inOutage = false;
   private closed = false;
+  /** The steps and the first request, while they run. */
+  private readonly running = new Set<AbortController>();
+  private readonly abortAll = () => this.running.forEach((one) => one.abort(this.options.signal?.reason));
+  /** The answer to the first request, until a step has taken it. */
+  private first: Promise<Answer> | undefined;
 
   /** @internal */
   constructor(
@@ -141,6 +146,7 @@ export class Watch<T = unknown> implements AsyncIterableIterator<WatchEvent<T>> 
     this.memory = new Memory(transport.memory.preferred);
     // The caller has its revision from there.
     if (options.fromRevision !== undefined) this.changes.cluster = transport.memory.cluster;
+    else this.first = this.begin();
   }
 
   /** All events up to this revision have been returned: another watch goes on from the next one. */
@@ -148,15 +154,19 @@ export class Watch<T = unknown> implements AsyncIterableIterator<WatchEvent<T>> 
     return this.changes.revision;
   }
 
-  /** Fixes where the watch begins, so that it sees every write from now on, however late it is iterated. */
+  /** Waits until the watch has begun, so that it also sees every write of other clients from then on. */
   async start(): Promise<this> {
-    await this.step(async (signal) => this.revision ?? this.ask(new Deadline(this.timeout), signal));
+    await this.step(async (signal) => {
+      await this.takeFirst(signal);
+      return this.revision ?? this.ask(new Deadline(this.timeout), signal);
+    });
     return this;
   }
 
   async next(): Promise<IteratorResult<WatchEvent<T>, undefined>> {
     const value = await this.step(async (signal) => {
       const deadline = new Deadline(this.timeout);
+      await this.takeFirst(signal);
       for (;;) {
         signal.throwIfAborted();
         const event = this.changes.take();
@@ -175,18 +185,55 @@ export class Watch<T = unknown> implements AsyncIterableIterator<WatchEvent<T>> 
   /** Ends all iterations for good. */
   close(): void {
     this.closed = true;
-    void this.return();
+    this.abortAll();
   }
 
   [Symbol.asyncIterator](): this {
     return this;
   }
 
+  /** Aborts `work` with the signal, until the result is called. All share one listener: Node warns of many. */
+  private follow(work: AbortController): () => void {
+    const { signal } = this.options;
+    this.running.add(work);
+    if (signal?.aborted) this.abortAll();
+    signal?.addEventListener("abort", this.abortAll);
+    return () => {
+      this.running.delete(work);
+      if (this.running.size === 0) signal?.removeEventListener("abort", this.abortAll);
+    };
+  }
+
+  private begin(): Promise<Answer> {
+    const request = new AbortController();
+    const unfollow = this.follow(request);
+    const limits = { memory: this.memory, within: this.within(new Deadline(this.timeout)), signal: request.signal };
+    const first = this.transport.start(this.changes.request(0), limits);
+    // This also keeps an error from counting as unhandled until `takeFirst` throws it.
+    void Promise.allSettled([first]).then(unfollow);
+    return first;
+  }
+
+  /** Throws the error of the first request once. The next step then begins anew. */
+  private async takeFirst(signal: AbortSignal): Promise<void> {
+    const { first } = this;
+    if (!first) return;
+    await waitFor(first, Infinity, signal);
+    signal.throwIfAborted();
+    this.first = undefined;
+    this.changes.receive(await first);
+  }
+
+  private within(deadline: Deadline, wait = 0): number | undefined {
+    // A timeout of 0 asks for all that has happened so far, so a slow answer must not end the iteration.
+    return this.timeout === 0 ? undefined : deadline.forRequest(wait);
+  }
+
   /** Undefined if `return()` ends it. */
   private async step<Result>(run: (signal: AbortSignal) => Promise<Result>): Promise<Result | undefined> {
     if (this.closed) return undefined;
     const step = new AbortController();
-    const unfollow = follow(this.options.signal, step);
+    const unfollow = this.follow(step);
     const result = this.lastStep.then(() => run(step.signal));
     this.lastStep = Promise.allSettled([result]);
     this.steps.add(step);
@@ -233,14 +280,13 @@ export class Watch<T = unknown> implements AsyncIterableIterator<WatchEvent<T>> 
   }
 
   private async poll(wait: number, deadline: Deadline, signal: AbortSignal): Promise<boolean> {
-    // A timeout of 0 asks for all that has happened so far, so a slow answer must not end the iteration.
-    const within = this.timeout === 0 ? undefined : deadline.forRequest(wait);
+    const within = this.within(deadline, wait);
     const answer = await this.transport.call(this.changes.request(wait), { memory: this.memory, within, signal });
     try {
       return this.changes.receive(answer);
     } catch (error) {
       if (!(error instanceof OtherCluster)) throw error;
-      const newest = await this.transport.call(NEWEST_REVISION, { within: within && deadline.forRequest(), signal });
+      const newest = await this.transport.call(NEWEST_REVISION, { within: this.within(deadline), signal });
       const compacted = new Compacted(error.message, { status: answer.status });
       compacted.revision = jsonIn<{ revision: number }>(newest, "revision").revision;
       throw compacted;

@@ -121,7 +121,7 @@ describe("retries", LIMIT, () => {
     const calls = Promise.allSettled([
       db.get("a", { signal }),
       db.lock("a", { signal }),
-      db.watch("a", { signal }).next(),
+      db.watch("a", { fromRevision: 1, signal }).next(),
       db.set("a", 1, { signal }),
     ]);
     await waitUntil(() => server.requests.length === 4, "all have arrived");

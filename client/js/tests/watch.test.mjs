@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { getEventListeners } from "node:events";
 import { after, before, describe, it } from "node:test";
-import { Client, Compacted, Unavailable } from "troupe";
+import { promisify } from "node:util";
+import { Client, Compacted, Forbidden, Unavailable } from "troupe";
 import { all, Cluster, keysOf, LIMIT, waitUntil } from "./support/cluster.mjs";
 import { drop, hang, json, problem, scripted } from "./support/server.mjs";
 
@@ -31,6 +34,81 @@ describe("watches", LIMIT, () => {
         ["expire", "ends", undefined, 19],
       ],
     );
+  });
+
+  it("sees the writes that follow its call, and no earlier ones", async () => {
+    for (let round = 0; round < 20; round++) {
+      await db.set("call/before", round);
+      const watch = db.watch("call/", { timeout: 0 });
+      await db.set("call/after", round);
+      assert.deepEqual(await keysOf(watch), ["call/after"]);
+    }
+  });
+
+  it("holds back writes, but not reads, until it has begun", async (t) => {
+    let begin;
+    const server = await scripted(t, (response) => (begin = () => changed(5)(response)), json({ revision: 6 }));
+    const client = new Client(server.address, { timeout: "5m" });
+    client.watch("a");
+    const write = client.set("a", 1);
+    await waitUntil(() => begin, "the watch asks");
+    await client.revision();
+    assert.deepEqual(
+      server.requests.map(({ method }) => method),
+      ["GET", "GET"],
+    );
+    begin();
+    assert.equal(await write, 6);
+  });
+
+  it("lets a write pass when its start is slow, and reports that it may have missed it", async (t) => {
+    let begin;
+    const server = await scripted(t, (response) => (begin = () => changed(6)(response)), json({ revision: 6 }));
+    const client = new Client(server.address, { timeout: "3s" });
+    const watch = client.watch("a", { timeout: 0 });
+    assert.equal(await client.set("a", 1), 6);
+    begin();
+    await assert.rejects(watch.next(), { name: "Unavailable", message: /may have missed/ });
+  });
+
+  it("throws the error of its start in the iteration, and can then begin again", async (t) => {
+    const server = await scripted(t, problem(403, "forbidden"), json({ revision: 6 }), changed(6), changed(7, "a"));
+    const client = new Client(server.address);
+    const watch = client.watch("a");
+    assert.equal(await client.set("a", 1), 6);
+    await assert.rejects(watch.next(), Forbidden);
+    assert.equal((await watch.next()).value.revision, 7);
+  });
+
+  it("ends its start and a write that waits for it with the reason of their signal", async (t) => {
+    const server = await scripted(t, hang);
+    const client = new Client(server.address, { timeout: "5m" });
+    const stop = new AbortController();
+    const { signal } = stop;
+    const calls = Promise.allSettled([client.watch("a", { signal }).next(), client.set("a", 1, { signal })]);
+    await waitUntil(() => server.requests.length > 0, "the watch asks");
+    stop.abort("enough");
+    assert.deepEqual(await calls, Array(2).fill({ status: "rejected", reason: "enough" }));
+  });
+
+  it("has one listener on its signal while it works, and none afterwards", async () => {
+    const { signal } = new AbortController();
+    const step = db.watch("quiet/", { signal, timeout: 0 }).next();
+    assert.equal(getEventListeners(signal, "abort").length, 1);
+    await step;
+    assert.equal(getEventListeners(signal, "abort").length, 0);
+  });
+
+  it("lets the program end if it is closed or never iterated, and not while it is awaited", async (t) => {
+    const [frozen, refusing] = [await scripted(t, hang), await scripted(t, problem(503, "no-leader", 1))];
+    const program = `
+      import { Client } from "troupe";
+      new Client("${frozen.address}", { timeout: "5m" }).watch().close();
+      new Client("${refusing.address}", { timeout: "5m" }).watch();
+      await new Client("${refusing.address}", { timeout: 500 }).watch().next().catch(({ name }) => console.log(name));`;
+    const options = { cwd: new URL(".", import.meta.url), timeout: 30_000 };
+    const output = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], options);
+    assert.deepEqual({ ...output }, { stdout: "Unavailable\n", stderr: "" });
   });
 
   it("resumes after a break out of its loop, and exposes the last complete revision", async () => {

@@ -14,8 +14,8 @@ from urllib.parse import parse_qs, unquote, urlsplit
 class FakeServer:
     """A small /v1/kv in memory, a /v1/search that answers ``found``, and a /v1/watch that sees nothing. ``script`` tells what to do with the next requests.
 
-    An element of the script: ("answer", status, headers, body), ("apply_then_drop",), ("drop",), ("normal",), ("slow", seconds)
-    or ("close",), which answers and then closes the connection without having said so. Probes of /healthz are answered, and
+    An element of the script: ("answer", status, headers, body), ("apply_then_drop",), ("drop",), ("normal",), ("slow", seconds),
+    ("until", event) or ("close",), which answers and then closes the connection without having said so. Probes of /healthz are answered, and
     are no part of the script.
 
     ``base`` comes before all paths, as with a proxy that serves several things.
@@ -179,6 +179,8 @@ def _handler_of(fake):
                 return
             if step[0] == "slow":
                 time.sleep(step[1])
+            if step[0] == "until":
+                step[1].wait(60)
             if step[0] == "answer":
                 _, status, headers, answer_body = step
                 self.respond(status, headers, answer_body)

@@ -90,11 +90,11 @@ def test_compaction_says_where_to_go_on(client, server):
 
 
 def test_an_iteration_with_a_timeout_can_go_on(client, server):
-    server.script.append(answer(3))
+    server.script += [answer(3)] * 2  # for the call, and for the first iteration
     server.script.append(answer(4, (4, [put("a", "x", 4)])))
     server.script.append(answer(4))
     watch = client.watch("a", timeout=0)
     assert list(watch) == []
     assert [event.revision for event in watch] == [4]
     watch.close()
-    assert list(watch) == [] and len(server.requests) == 3
+    assert list(watch) == [] and len(server.requests) == 4

@@ -102,8 +102,10 @@ class AsyncListingMethods(AsyncClientBase):
         """Iterates over what happens to the keys that begin with ``prefix``, or to one ``key``, as Events, without an
         end.
 
-        The first event is that of ``from_revision``. Without it, the iteration begins with what happens after its first
-        step. With ``filter``, a query like that of ``search``, only values that match it before or after an event are
+        The first event is that of ``from_revision``. Without it, the watch begins at this call, whose errors the
+        iteration raises. With asyncio, a write of another client may still come before the watch has begun.
+
+        With ``filter``, a query like that of ``search``, only values that match it before or after an event are
         watched. ``previous`` adds to each event what the key was before, and ``values=False`` omits the values.
 
         With ``timeout`` the iteration ends when nothing has happened for so long. Iterating once more goes on

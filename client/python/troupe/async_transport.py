@@ -6,13 +6,14 @@ import asyncio
 import contextlib
 import time
 from dataclasses import dataclass, field
-from typing import Any, AsyncIterable, AsyncIterator, Callable, Dict, Iterable, List, Optional, Tuple, Union, cast
+from typing import Any, AsyncIterable, AsyncIterator, Awaitable, Callable, Dict, Iterable, List, Optional, Tuple, Union, cast
 
 from .background import AsyncRepeater
 from .http1 import Answer, NotHttp, ResponseReader, request_head
 from .process import Process, this_process
 from .retries import Attempt, Attempts, Memory, Request, probe
 from .settings import Address, Settings
+from .start import AsyncStart, AsyncStarts
 from .transport import Lost, NotSent, failure_of, readable
 
 _IDLE_CONNECTIONS_MAX = 16
@@ -229,6 +230,7 @@ class AsyncTransport:
         self._settings = settings
         self.memory = Memory()
         self._loops: Dict[Tuple[Process, asyncio.AbstractEventLoop], _OfLoop] = {}
+        self._starts = AsyncStarts()
 
     def _own(self) -> _OfLoop:
         owner = (this_process(), asyncio.get_running_loop())
@@ -241,6 +243,7 @@ class AsyncTransport:
         return self._loops[owner]
 
     async def close(self) -> None:
+        await self._starts.interrupt()
         own = self._own()
         own.close()
         for (process, loop), other in list(self._loops.items()):
@@ -254,6 +257,10 @@ class AsyncTransport:
         own = self._own()
         own.repeaters = [one for one in own.repeaters if one.running] + [repeater]
 
+    def start(self, ask: Callable[[], Awaitable[Answer]]) -> AsyncStart:
+        """Begins a request that later writes wait for."""
+        return self._starts.add(ask)
+
     async def run(self, work: Callable[[], Request]) -> Request:
         """Makes a request that reads a file, without holding up the event loop."""
         return await asyncio.to_thread(work)
@@ -265,7 +272,10 @@ class AsyncTransport:
         self, request: Request, memory: Optional[Memory] = None, timeout: Optional[float] = None, within: Optional[float] = None
     ) -> Answer:
         """As Transport.call()."""
-        attempts = Attempts(request, self._settings.within(timeout), memory or self.memory, time.monotonic(), within)
+        settings = self._settings.within(timeout)
+        if request.write and not request.repeatable:  # Repeatable writes change no key, and renewals of leases are urgent.
+            await self._starts.hold_write(settings.timeout if within is None else min(within, settings.timeout))
+        attempts = Attempts(request, settings, memory or self.memory, time.monotonic(), within)
         while True:
             attempt = attempts.next(time.monotonic())
             if attempt is None:

@@ -10,8 +10,10 @@ from .changes import Changes, Event
 from .deadline import Deadline
 from .ends import Duration, seconds
 from .errors import Compacted, OtherCluster, Unavailable
+from .http1 import Answer
 from .retries import Memory
 from .settings import Settings
+from .start import AsyncStart
 
 # Seconds that a node waits for a change before it is asked again.
 _WAIT = 5.0
@@ -42,6 +44,9 @@ class AsyncWatch:
             changes.cluster = transport.memory.cluster  # the caller has its revision from there
         self._connected = False
         self._closed = False
+        self._start: Optional[AsyncStart] = None  # until the iteration has taken its outcome
+        if changes.revision is None:
+            self._start = transport.start(lambda: self._send(0, Deadline(self._timeout)))
 
     @property
     def revision(self) -> Optional[int]:
@@ -51,12 +56,19 @@ class AsyncWatch:
     def close(self) -> None:
         """Ends the iteration, also one that waits in another thread, which takes up to five seconds."""
         self._closed = True
+        if (start := self._start) is not None:
+            start.cancel()
 
     def __aiter__(self) -> AsyncWatch:
         return self
 
     async def __anext__(self) -> Event:
         deadline = Deadline(self._timeout)
+        if self._start is not None:
+            await self._start.wait()
+            start, self._start = self._start, None
+            if start is not None and not self._closed:
+                self._changes.receive(start.answer())
         while not self._closed:
             event = self._changes.take()
             if event is not None:
@@ -89,14 +101,19 @@ class AsyncWatch:
         # The timeout may be shorter than an election, so any answer to this client shows that the addresses are right.
         return self._transport.memory.reached
 
-    async def _poll(self, wait: float, deadline: Deadline) -> bool:
+    def _within(self, deadline: Deadline, wait: float = 0) -> Optional[float]:
         # timeout=0 asks for all that has happened so far, so a slow answer must not end the iteration.
-        within = None if self._timeout == 0 else deadline.for_request(wait)
-        answer = await self._transport.call(self._changes.request(wait), self._memory, within=within)
+        return None if self._timeout == 0 else deadline.for_request(wait)
+
+    async def _send(self, wait: float, deadline: Deadline) -> Answer:
+        return await self._transport.call(self._changes.request(wait), self._memory, within=self._within(deadline, wait))
+
+    async def _poll(self, wait: float, deadline: Deadline) -> bool:
+        answer = await self._send(wait, deadline)
         try:
             return self._changes.receive(answer)
         except OtherCluster as error:
             compacted = Compacted(str(error), answer.status)
-        newest = await self._transport.call(protocol.newest_revision(), within=within and deadline.for_request())
+        newest = await self._transport.call(protocol.newest_revision(), within=self._within(deadline))
         compacted.revision = protocol.revision_in(newest)
         raise compacted

@@ -16,6 +16,7 @@ from .http1 import Answer, NotHttp, ResponseReader, request_head
 from .process import this_process
 from .retries import Attempt, Attempts, Memory, Request, probe
 from .settings import Address, Settings
+from .start import Start
 
 _IDLE_CONNECTIONS_MAX = 16
 _BLOCK_BYTES = 65536
@@ -231,6 +232,9 @@ class Transport:
     def until_closed(self, repeater: Repeater) -> None:
         """Makes close() stop it."""
         self._repeaters = [one for one in self._repeaters if one.running] + [repeater]
+
+    def start(self, ask: Callable[[], Answer]) -> Start:
+        return Start(ask)
 
     def run(self, work: Callable[[], Request]) -> Request:
         return work()

@@ -4,6 +4,7 @@
 #include "command/answer_size.hpp"
 #include "command/check_vectors.hpp"
 #include "command/describe_command.hpp"
+#include "command/earlier_clients.hpp"
 #include "command/request_limits.hpp"
 #include "config/member.hpp"
 #include "messages/turn_times.hpp"
@@ -68,6 +69,7 @@ using client = client_endpoint_state::client;
 constexpr std::size_t message_bytes = 1u << 20;
 
 void hold(client& c, answer a, bool open) {
+  if (c.level < levels::lossless_writes) fit_to_level_24(a);
   auto bytes = estimate_size(a.body).total();
   c.held_bytes += bytes;
   c.held.push_back({std::move(a), bytes, open});

@@ -90,10 +90,13 @@ void skip_zone_name(reader& in) {
   while (in.take(allowed))
     ++size;
   if (size < 2 || size > 5) in.fail();
+  if (!in.take_all(" m=")) return;
+  while (in.take("+-.0123456789")) { // Go's monotonic clock
+  }
 }
 
-/// Seconds that the zone is ahead of UTC.
-std::int64_t read_zone(reader& in) {
+/// Returns the microseconds that the zone is ahead of UTC.
+std::int64_t read_offset(reader& in) {
   in.take(" ");
   const bool is_named = in.take_all("UTC") || in.take_all("GMT");
   std::int64_t minutes = 0;
@@ -104,12 +107,11 @@ std::int64_t read_zone(reader& in) {
   } else if (!is_named) {
     in.expect("Zz");
   }
-  skip_zone_name(in);
-  return minutes * 60;
+  return minutes * 60'000'000;
 }
 
-/// Reads the time of day and its zone, as microseconds since the midnight of that date in UTC.
-std::int64_t read_clock(reader& in, bool has_colons, bool needs_zone) {
+/// Returns the microseconds since midnight.
+std::int64_t read_time_of_day(reader& in, bool has_colons) {
   std::int64_t second = in.number(2, 23) * 3'600;
   if (has_colons) in.expect(":");
   second += in.number(2, 59) * 60;
@@ -118,8 +120,22 @@ std::int64_t read_clock(reader& in, bool has_colons, bool needs_zone) {
     second += in.number(2, 60);
     if (in.take(".,")) fraction = read_fraction(in);
   }
-  if (needs_zone || !in.at_end()) second -= read_zone(in);
   return second * 1'000'000 + fraction;
+}
+
+/// Reads the time of day and its zone, as microseconds since the midnight of that date in UTC.
+std::int64_t read_clock(reader& in, bool has_colons, bool needs_zone) {
+  auto clock = read_time_of_day(in, has_colons);
+  if (!needs_zone && in.at_end()) return clock;
+  clock -= read_offset(in);
+  skip_zone_name(in);
+  return clock;
+}
+
+int read_month_name(reader& in) {
+  constexpr std::array<std::string_view, 12> months{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
+                                                    "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+  return static_cast<int>(in.take_name(months));
 }
 
 /// Adds the date to a time from read_clock(). Returns nothing unless the whole text was a time.
@@ -143,19 +159,48 @@ std::optional<std::int64_t> read_numeric_time(reader in, bool has_separators) {
   return on_date(in, y, m, d, clock);
 }
 
-/// Reads "Sat, 1 Jun 2024 14:00:00 +0200", as in mail and HTTP, or JavaScript's "Sat Jun 01 2024 14:00:00
-/// GMT+0200".
+/// Reads the time of a web server's log: "01/Jun/2024:14:00:00 +0200".
+std::optional<std::int64_t> read_log_time(reader in) {
+  const auto d = in.number(2, 31);
+  in.expect("/");
+  const auto m = read_month_name(in);
+  in.expect("/");
+  const auto y = in.number(4, 9999);
+  in.expect(":");
+  const auto clock = read_clock(in, true, true);
+  return on_date(in, y, m, d, clock);
+}
+
+/// Reads what follows "Sat Jun 1 ": "14:00:00 +0200 2024" as date(1) may print it, or git's "14:00:00 2024
+/// +0200".
+std::optional<std::int64_t> read_time_before_year(reader in, int m, int d) {
+  auto clock = read_time_of_day(in, true);
+  in.expect(" ");
+  const bool zone_is_first = !in.at_digit();
+  if (zone_is_first) {
+    clock -= read_offset(in);
+    in.expect(" ");
+  }
+  const auto y = in.number(4, 9999);
+  if (!zone_is_first) clock -= read_offset(in);
+  return on_date(in, y, m, d, clock);
+}
+
+/// Reads a time that begins with its weekday: "Sat, 1 Jun 2024 14:00:00 +0200" as in mail and HTTP,
+/// JavaScript's "Sat Jun 01 2024 14:00:00 GMT+0200", and those of read_time_before_year().
 std::optional<std::int64_t> read_worded_time(reader in) {
   constexpr std::array<std::string_view, 7> weekdays{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"};
-  constexpr std::array<std::string_view, 12> months{" Jan ", " Feb ", " Mar ", " Apr ", " May ", " Jun ",
-                                                    " Jul ", " Aug ", " Sep ", " Oct ", " Nov ", " Dec "};
   if (in.take_name(weekdays) == 0) return std::nullopt;
   const bool day_is_first = in.take_all(", ");
   auto d = day_is_first ? in.short_number(31) : 0;
-  const auto m = static_cast<int>(in.take_name(months));
+  in.expect(" ");
+  const auto m = read_month_name(in);
+  in.expect(" ");
   if (!day_is_first) {
-    d = in.number(2, 31);
+    in.take(" ");
+    d = in.short_number(31);
     in.expect(" ");
+    if (const auto time = read_time_before_year(in, m, d)) return time;
   }
   const auto y = in.number(4, 9999);
   in.expect(" ");
@@ -170,8 +215,9 @@ std::optional<std::int64_t> parse_rfc3339(std::string_view text) {
   if (text.size() < 10) return std::nullopt;
   if (text[4] == '-') return read_numeric_time(reader{text}, true);
   if (text[8] == 'T') return read_numeric_time(reader{text}, false);
-  return text.size() >= 25 && (text[3] == ',' || text[3] == ' ') ? read_worded_time(reader{text})
-                                                                 : std::nullopt;
+  if (text.size() < 25) return std::nullopt;
+  if (text[2] == '/') return read_log_time(reader{text});
+  return text[3] == ',' || text[3] == ' ' ? read_worded_time(reader{text}) : std::nullopt;
 }
 
 } // namespace troupe

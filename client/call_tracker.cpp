@@ -155,9 +155,7 @@ bool call_tracker::prepare(open_call& c) {
       },
       c.body);
   c.stamp = stamp;
-  const auto* change = std::get_if<collection_change>(&stamped.body);
-  c.command = write_request{
-      .command = encode_command(stamped), .embed = c.embed, .omits_prefix = change && change->omits_prefix};
+  c.command = write_request{.command = encode_command(stamped), .embed = c.embed};
   return true;
 }
 
@@ -317,8 +315,7 @@ void call_tracker::on_result(open_call& c, command_result& r, std::int64_t now_m
     return fail(c, failure_kind::conflict, std::string{describe_access_outcome(r.code)});
   default: break;
   }
-  if (const auto why = explain_refusal(r.code))
-    return fail(c, failure_kind_of(why->what), std::string{why->text});
+  if (const auto why = explain_refusal(r.code)) return fail(c, failure_kind_of(why->what), refusal_text(r));
   --c.unresolved_attempts;
   fail(c, c.unresolved_attempts ? failure_kind::outcome_unknown : failure_kind::invalid,
        "the cluster did not understand the command");

@@ -34,6 +34,8 @@ public:
   void set_last_error(std::string why) { last_error_ = std::move(why); }
   /// The last error, used as the message for calls that end without an answer.
   const std::string& last_error() const { return last_error_; }
+  /// The level at which requests are encoded: the node's, or the oldest one until it has answered.
+  feature_level level() const { return std::max(node_.level(), client_level_oldest); }
   link_id link() const { return link_; }
 
   /// Returns the next batch of requests, to be sent over link() immediately; empty when there is nothing to

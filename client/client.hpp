@@ -89,7 +89,8 @@ public:
   /// The number of keys that begin with `prefix`. For another range, or a page with its count, set
   /// range_query::count in scan(). failure_kind::conflict if the node's version cannot count.
   result<count_done> count(std::string_view prefix, const read_options& options = {});
-  /// Shows what happens to keys: watch({.prefix = "user/"}).
+  /// Shows what happens to keys: watch({.prefix = "user/"}). Without `from`, the watch begins during this
+  /// call, which asks a node; if that fails, the first next() says why.
   watcher watch(watch_keys what);
 
   /// Grants a lease that renews itself as long as the result exists. It is lost when no renewal was confirmed
@@ -125,7 +126,7 @@ public:
   result<command_result> put_collection(std::string name, collection_settings settings);
   /// Its keys stay. failure_kind::conflict: there is no such collection.
   result<command_result> remove_collection(std::string name);
-  /// Either of the two, and with collection_change::drop_vectors.
+  /// Either of the two, or a change of only some settings; see collection_change.
   result<command_result> change_collection(collection_change change);
   /// All collections, or the one with this name if there is one, as the connected node has indexed them.
   result<collection_listing> collections(std::string name = {});

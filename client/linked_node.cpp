@@ -4,6 +4,18 @@
 
 namespace troupe::client {
 
+namespace {
+
+/// Returns whether a part of the request would be lost at the level that every node knows.
+bool needs_level_25(const call_body& body) {
+  if (const auto* search = std::get_if<search_request>(&body)) return troupe::needs_level_25(*search);
+  const auto* read = std::get_if<read_request>(&body);
+  const auto* range = read ? std::get_if<range_query>(&read->body) : nullptr;
+  return range && range->only_client_vectors;
+}
+
+} // namespace
+
 void linked_node::replace() {
   level_ = 0;
   checked_ = false;
@@ -18,6 +30,7 @@ cluster_id linked_node::belongs_to(cluster_id cluster) {
 }
 
 bool linked_node::must_wait(const open_call& c) const {
+  if (level_ == 0 && needs_level_25(c.body)) return true;
   return awaits_cluster() && !std::holds_alternative<status_request>(c.body);
 }
 

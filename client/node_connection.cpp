@@ -260,7 +260,7 @@ void send_batches(self_pointer self) {
       send_to(self, to, encode_requests({batch.front()}, feature_level_first));
       batch.erase(batch.begin());
     }
-    if (!batch.empty()) send_to(self, to, encode_requests(batch));
+    if (!batch.empty()) send_to(self, to, encode_requests(batch, s.tracker.level()));
   }
   for (auto& [id, l] : s.links)
     if (s.received[l.remote].unacknowledged_bytes >= acknowledge_bytes) send_to(self, l, {});

@@ -79,8 +79,8 @@ failure too_many_leases(std::size_t count) {
 
 result<call> call_of(put_request r) {
   auto t = conditional(r.key, r.when);
-  t.success.emplace_back(
-      put_operation{std::move(r.key), std::move(r.value), r.type, r.end, r.previous, false, r.keep_vector});
+  t.success.emplace_back(put_operation{std::move(r.key), std::move(r.value), r.type, r.end, r.previous, false,
+                                       r.keep_vector, r.drop_vector});
   return call{.body = std::move(t), .embed = r.embed};
 }
 

@@ -39,7 +39,10 @@ struct put_request {
   /// When the key ends by itself: key_end::after(30'000) ms, key_end::with(lease), or key_end::kept().
   key_end end = {};
   bool previous = false; ///< asks for put_done::previous, which needs read permission
-  bool keep_vector = false; ///< the vector that a client has stored for the former value stays
+  // A put that changes a value with a client's vector fails with failure_kind::conflict, unless it has one of
+  // these.
+  bool keep_vector = false; ///< that vector stays
+  bool drop_vector = false; ///< it goes
 };
 struct put_done {
   revision_t revision;
@@ -72,7 +75,7 @@ struct patch_request {
 };
 struct patch_done {
   revision_t revision;
-  bool created = false; ///< the key was absent before
+  bool created = false;                   ///< the key was absent before
   std::vector<std::string> warnings = {}; ///< as in put_done
 };
 

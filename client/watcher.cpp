@@ -8,7 +8,24 @@
 
 namespace troupe::client {
 
+watcher::watcher(client& store, watch_keys what) : store_(&store), chain_(std::move(what)) {
+  if (chain_.revision()) return;
+  // The first answer fixes the revision, so no write after this call is missed.
+  bounded_calls calls{store};
+  auto answer = calls.ask<watch_result>(watch_step{.what = chain_.next()});
+  auto events = answer ? chain_.receive(*std::move(answer), calls.cluster()) : answer.error();
+  if (events)
+    events_ = *std::move(events);
+  else
+    failed_start_ = events.error();
+}
+
 result<revision_events> watcher::next(std::optional<std::chrono::milliseconds> wait) {
+  if (auto why = std::exchange(failed_start_, std::nullopt)) {
+    // With `wait`, timed_out would say that the watch has begun.
+    if (wait && why->kind == failure_kind::timed_out) why->kind = failure_kind::unavailable;
+    return *std::move(why);
+  }
   const auto until_ms = deadline_after(wait);
   bounded_calls calls{*store_, until_ms};
   while (true) {

@@ -27,18 +27,19 @@ public:
   /// `wait` also bounds each request, but leaves it at least a second.
   result<revision_events> next(std::optional<std::chrono::milliseconds> wait = std::nullopt);
 
-  /// Everything up to here was returned: another watch goes on with `from` = revision + 1. None at the
-  /// beginning.
+  /// Everything up to here was returned: another watch goes on with `from` = revision + 1. None if the watch
+  /// could not begin.
   std::optional<revision_t> revision() const;
 
 private:
   friend class client;
-  watcher(client& store, watch_keys what) : store_(&store), chain_(std::move(what)) {}
+  watcher(client& store, watch_keys what);
 
   client* store_;
   watch_chain chain_;
   watch_result::events_pointer events_; ///< received
   std::size_t returned_ = 0;            ///< of them
+  std::optional<failure> failed_start_; ///< for the first next()
 };
 
 } // namespace troupe::client

@@ -126,15 +126,15 @@ problem check_groups(const search_request& r) {
 }
 
 problem check_page_options(const search_request& r) {
-  if ((r.relevant || r.relevant_after_filter) && r.mode == search_mode::text)
-    return bad(r.relevant ? "relevant" : "relevant_after_filter",
+  if ((r.relevant == true || r.relevant_after_filter) && r.mode == search_mode::text)
+    return bad(r.relevant == true ? "relevant" : "relevant_after_filter",
                "it has no effect in a text search; use mode semantic or hybrid");
   if (r.relevant_after_filter && (r.min_similarity || r.auto_similarity))
     return bad("relevant_after_filter", "it has no effect beside min_similarity");
   if (auto wrong = check_groups(r)) return wrong;
   if (r.fill > limits::search_results_max)
     return bad("fill", "must be at most " + std::to_string(limits::search_results_max));
-  if (r.optional_stop_words && (r.mode == search_mode::semantic || r.syntax != search_syntax::plain))
+  if (r.optional_stop_words == true && (r.mode == search_mode::semantic || r.syntax != search_syntax::plain))
     return bad("optional_stop_words", "it has an effect only on a plain query in mode text or hybrid");
   if (auto wrong = check_length("collection", r.collection, limits::search_query_bytes_max)) return wrong;
   if (auto wrong = check_length("distinct", r.distinct, limits::search_query_bytes_max)) return wrong;
@@ -162,8 +162,8 @@ problem check_vector_options(const search_request& r) {
                       : "passages",
                "it has no effect in a text search; use mode semantic or hybrid");
   if (r.text_fallback && r.mode != search_mode::hybrid) return bad("text_fallback", "it needs mode hybrid");
-  if (r.passages > limits::passages_max)
-    return bad("passages", "must be at most " + std::to_string(limits::passages_max));
+  if (r.passages > limits::hit_passages_max)
+    return bad("passages", "must be at most " + std::to_string(limits::hit_passages_max));
   if (r.ef && (*r.ef == 0 || *r.ef > limits::search_ef_max))
     return bad("ef", "must be between 1 and " + std::to_string(limits::search_ef_max));
   if (!r.like) return {};
@@ -180,6 +180,7 @@ problem check_filter_and_keys(const search_request& r) {
     for (const auto& key : *r.keys)
       if (auto wrong = check_length("keys", key, limits::key_bytes_max)) return wrong;
   }
+  if (auto wrong = check_count("patch", r.patched_fields.size(), limits::patched_fields_max)) return wrong;
   if (r.strict && !r.matches_from) return bad("strict", "it belongs to a change by filter");
   return check_length("filter", r.filter, limits::search_filter_bytes_max);
 }

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace troupe {
 
@@ -86,7 +87,7 @@ result<void> check_tie_break(const sort_key& key) {
   return check_field_name("tie_break", key.field);
 }
 
-result<void> check_rule(const query_rule& rule, const std::string& prefix) {
+result<void> check_rule(const query_rule& rule, std::string_view prefix) {
   if (rule.query.empty() || !is_utf8(rule.query) || rule.query.size() > limits::search_query_bytes_max)
     return wrong_setting("rules",
                          "each needs a query of at most 8 KiB of UTF-8; * is a search without words");
@@ -104,7 +105,8 @@ result<void> check_rule(const query_rule& rule, const std::string& prefix) {
   return {};
 }
 
-result<void> check_level_16_settings(const collection_settings& s) {
+/// `prefix` is the one that the keys of rules must have.
+result<void> check_level_16_settings(const collection_settings& s, std::string_view prefix) {
   for (const auto& [name, fields] : {std::pair{"geo", &s.geo}, {"html", &s.html}, {"infix", &s.infix}})
     if (auto ok = check_field_names(name, *fields); !ok) return ok;
   const auto name_of = [](const std::string& field) { return read_weighted_field(field).name; };
@@ -118,11 +120,61 @@ result<void> check_level_16_settings(const collection_settings& s) {
     return wrong_setting("rules",
                          describe_excess("the list", s.rules.size(), limits::collection_rules_max, "rules"));
   for (const auto& rule : s.rules)
-    if (auto ok = check_rule(rule, s.prefix); !ok) return ok;
+    if (auto ok = check_rule(rule, prefix); !ok) return ok;
   return {};
 }
 
+template <auto... Members>
+void copy_settings(const collection_settings& from, collection_settings& to) {
+  ((to.*Members = from.*Members), ...);
+}
+
+struct named_setting {
+  std::string_view name;
+  void (*copy)(const collection_settings& from, collection_settings& to);
+};
+
+/// The place of a setting is its bit in a setting_set, and so a part of the encoding.
+constexpr auto named_settings = [] {
+  using s = collection_settings;
+  return std::to_array<named_setting>({{"prefix", copy_settings<&s::prefix>},
+                                       {"index", copy_settings<&s::index>},
+                                       {"fields", copy_settings<&s::fields>},
+                                       {"embed", copy_settings<&s::embed, &s::embedded_fields>},
+                                       {"language", copy_settings<&s::language>},
+                                       {"synonyms", copy_settings<&s::synonyms>},
+                                       {"tie_break", copy_settings<&s::tie_break>},
+                                       {"geo", copy_settings<&s::geo>},
+                                       {"html", copy_settings<&s::html>},
+                                       {"infix", copy_settings<&s::infix>},
+                                       {"boost", copy_settings<&s::boosts>},
+                                       {"rules", copy_settings<&s::rules>},
+                                       {"collation", copy_settings<&s::collation>},
+                                       {"html_text", copy_settings<&s::html_text>}});
+}();
+static_assert(all_settings + 1 == 1U << named_settings.size());
+
 } // namespace
+
+setting_set setting_named(std::string_view name) {
+  const auto place = std::ranges::find(named_settings, name, &named_setting::name) - named_settings.begin();
+  return 1U << place & all_settings;
+}
+
+std::vector<std::string> setting_names() {
+  std::vector<std::string> names;
+  names.reserve(named_settings.size());
+  for (const auto& one : named_settings)
+    names.emplace_back(one.name);
+  return names;
+}
+
+void fill_kept_settings(collection_change& change, const collection_settings* present) {
+  const auto kept = std::exchange(change.kept, 0);
+  if (!change.settings || present == nullptr) return;
+  for (const auto& one : named_settings)
+    if ((kept & setting_named(one.name)) != 0) one.copy(*present, *change.settings);
+}
 
 bool needs_level_16(const collection_settings& s) {
   return !(s.geo.empty() && s.html.empty() && s.infix.empty() && s.boosts.empty() && s.rules.empty() &&
@@ -131,6 +183,7 @@ bool needs_level_16(const collection_settings& s) {
 
 result<void> validate(const collection_change& change) {
   if (auto ok = validate_name(change.name, "a collection"); !ok || !change.settings) return ok;
+  if (change.kept > all_settings) return error{errc::invalid_argument, "an unknown setting is to be kept"};
   const auto& s = *change.settings;
   if (s.prefix.size() > limits::collection_prefix_bytes_max)
     return wrong_setting("prefix",
@@ -144,7 +197,8 @@ result<void> validate(const collection_change& change) {
   if (auto ok = check_field_names("embed", s.embedded_fields); !ok) return ok;
   if (auto ok = check_language(s.language); !ok) return ok;
   if (auto ok = check_synonyms(s.synonyms); !ok) return ok;
-  if (auto ok = check_level_16_settings(s); !ok) return ok;
+  const bool keeps_prefix = (change.kept & setting_named("prefix")) != 0;
+  if (auto ok = check_level_16_settings(s, keeps_prefix ? "" : s.prefix); !ok) return ok;
   if (const auto& m = s.model) {
     if (auto ok = validate_model(*m); !ok)
       return wrong_setting(m->alias.empty() ? "client_vectors" : "model", ok.error().detail);
@@ -160,6 +214,7 @@ result<void> validate(const collection_change& change) {
 
 std::string describe(const collection_change& change) {
   std::string more = change.drop_vectors ? " drop_vectors=true" : "";
+  if (change.expose_keys) more += " expose_keys=true";
   if (!change.settings) return "remove collection " + change.name + more;
   const auto& s = *change.settings;
   if (s.model)

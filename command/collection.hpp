@@ -51,15 +51,27 @@ struct collection_settings {
   friend bool operator==(const collection_settings&, const collection_settings&) = default;
 };
 
-/// Creates a collection, replaces its settings, or removes it. Keys and values stay as they are.
+/// Some of the members of collection_settings, one bit for each; see setting_named(). The model has none.
+using setting_set = std::uint32_t;
+inline constexpr setting_set all_settings = (1U << 14) - 1;
+
+/// Returns the setting with this name in JSON, such as "tie_break"; 0 if there is none. "embed" stands for
+/// both `embed` and `embedded_fields`.
+setting_set setting_named(std::string_view name);
+/// Returns the names of all settings.
+std::vector<std::string> setting_names();
+
+/// Creates a collection, changes its settings, or removes it. Keys and values stay as they are.
 struct collection_change {
   std::string name;
   std::optional<collection_settings> settings; ///< none: remove it
   /// Confirms that keys may lose the vectors that clients gave them. Part of feature level 22.
   bool drop_vectors = false;
-  /// The user has named no prefix, so `settings` has the default one. The asked node then refuses to move the
-  /// collection away from keys that it protects. This is not encoded in the command.
-  bool omits_prefix = false;
+  // The members below are part of feature level 25.
+  /// If the collection exists, it keeps these settings as they are when the change is applied.
+  setting_set kept = 0;
+  /// Confirms that keys which leave the collection may reach an index or a model that it kept them from.
+  bool expose_keys = false;
 
   friend bool operator==(const collection_change&, const collection_change&) = default;
 };
@@ -67,6 +79,8 @@ struct collection_change {
 /// Checks names, the language and the limits of command/limits.hpp; errc::invalid_argument.
 result<void> validate(const collection_change& change);
 bool needs_level_16(const collection_settings& settings);
+/// Replaces the settings that the change keeps by those of `present`, unless that is null, and clears `kept`.
+void fill_kept_settings(collection_change& change, const collection_settings* present);
 /// For the audit log: one line.
 std::string describe(const collection_change& change);
 /// What the settings count for in limits::collections_bytes_max.

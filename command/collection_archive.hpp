@@ -73,6 +73,10 @@ void serialize(Archive& ar, collection_change& v, unsigned level) {
   ar& v.name;
   ar& v.settings;
   if (level >= levels::collection_models) ar& v.drop_vectors;
+  if (level >= levels::lossless_writes) {
+    ar& v.kept;
+    ar& v.expose_keys;
+  }
   if constexpr (Archive::is_loading::value)
     if (auto valid = validate(v); !valid) throw archive_error(valid.error().detail);
 }

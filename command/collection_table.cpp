@@ -113,6 +113,27 @@ index_t collection_table::embedded_since(std::string_view key) const {
   return found ? found->embedded_since : others_since_;
 }
 
+command_result collection_table::complete(collection_change& change,
+                                          const embedding_model& of_cluster) const {
+  const auto* present = named(change.name);
+  fill_kept_settings(change, present ? &present->settings : nullptr);
+  command_result out;
+  if (const auto valid = validate(change); !valid) {
+    out.code = outcome::settings_conflict;
+    out.cause = valid.error().detail;
+  } else if (present && !change.expose_keys &&
+             !(change.settings && present->settings.prefix.starts_with(change.settings->prefix))) {
+    // A built-in model shows its texts to nobody who could not search them already.
+    const key_policy former{present->settings};
+    const bool has_endpoint = of_cluster.provider == embedding_provider::http;
+    if (has_endpoint ? key_policy{}.exposes_more_than(former) : !former.is_indexed()) {
+      out.code = outcome::exposes_keys;
+      out.cause = "the keys with the prefix " + quoted_key(present->settings.prefix) + " would leave it";
+    }
+  }
+  return out;
+}
+
 outcome collection_table::apply(const collection_change& change, index_t entry,
                                 std::vector<std::string>& embed_anew) {
   const auto* old = named(change.name);

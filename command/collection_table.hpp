@@ -60,6 +60,11 @@ public:
   /// That of the keys outside of collections.
   index_t others_embedded_since() const { return others_since_; }
 
+  /// Fills in the settings that a change keeps, and judges it: the code of the result is `applied`,
+  /// `settings_conflict` or `exposes_keys`. It does not matter whether the collection has keys, since a
+  /// program may write one at any time.
+  command_result complete(collection_change& change, const embedding_model& of_cluster) const;
+
   /// Changes nothing unless the outcome is `applied`. Adds to `embed_anew` the prefixes of the values of
   /// which other texts are embedded from now on, or by another model. Precondition: validate() accepts the
   /// change, and its model is complete or none.

@@ -64,6 +64,7 @@ struct format_of_body {
     return is_new ? command_format_version_level_18 : (*this)(change.what);
   }
   format_version operator()(const collection_change& change) const {
+    if (change.kept != 0 || change.expose_keys) return command_format_version_level_25;
     if (change.drop_vectors || (change.settings && change.settings->model))
       return command_format_version_models;
     if (change.settings && change.settings->html_text) return command_format_version_html_text;

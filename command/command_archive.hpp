@@ -158,6 +158,7 @@ void serialize(Archive& ar, range_query& v, unsigned level) {
   ar& v.sort;
   ar& v.filter;
   if (level >= levels::kept_vectors) ar& v.vectors;
+  if (level >= levels::lossless_writes) ar& v.only_client_vectors;
 }
 template <class Archive>
 void serialize(Archive& ar, lease_query& v, unsigned level) {
@@ -394,11 +395,13 @@ void serialize(Archive& ar, backup_part& v, unsigned) {
   ar& v.bytes;
 }
 template <class Archive>
-void serialize(Archive& ar, answer& v, unsigned) {
+void serialize(Archive& ar, answer& v, unsigned level) {
   ar& v.id;
   ar& v.body;
   // Not with the result itself, whose encoding is also that of sessions and snapshots.
-  if (auto* written = std::get_if<command_result>(&v.body)) ar & written->warnings;
+  auto* written = std::get_if<command_result>(&v.body);
+  if (written) ar & written->warnings;
+  if (written && level >= levels::lossless_writes) ar & written->cause;
 }
 
 } // namespace troupe

@@ -29,6 +29,14 @@ std::vector<std::uint64_t> numbers_in(std::string_view version) {
 
 } // namespace
 
+embedding_model embedding_model::at_level(feature_level level) const {
+  auto model = *this;
+  if (level >= levels::whole_embeddings) return model;
+  if (has_query_prompt) model.query_prefix.clear();
+  if (has_document_prompt) model.document_prefix.clear();
+  return model;
+}
+
 result<void> validate_model(const embedding_model& m) {
   if (m.name.size() > limits::model_name_bytes_max)
     return error{errc::too_large, "the name of the embedding model has " + std::to_string(m.name.size()) +

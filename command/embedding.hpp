@@ -11,6 +11,7 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <tuple>
 
 namespace troupe {
 
@@ -38,6 +39,14 @@ struct embedding_model {
   /// Its NAME in [embedding.models.NAME]. Empty for the cluster's model and for clients. Part of feature
   /// level 22.
   std::string alias = {};
+  // In a node's configuration: whether a prefix is a prompt from the model's own files, which nobody has
+  // configured. Neither is encoded or compared.
+  bool has_query_prompt = false;
+  bool has_document_prompt = false;
+
+  /// Returns the model that a node with this configuration runs at a feature level. Earlier releases ignore
+  /// the prompts, and with another model each change of leader would drop all vectors.
+  embedding_model at_level(feature_level level) const;
 
   /// Whether a cluster below feature level 9 cannot have this model.
   bool has_text_settings() const {
@@ -48,7 +57,13 @@ struct embedding_model {
     return provider == embedding_provider::builtin || provider == embedding_provider::http;
   }
   bool clients_make_vectors() const { return provider == embedding_provider::client; }
-  friend bool operator==(const embedding_model&, const embedding_model&) = default;
+  friend bool operator==(const embedding_model& a, const embedding_model& b) {
+    const auto identity = [](const embedding_model& m) {
+      return std::tie(m.provider, m.name, m.dimension, m.metric, m.passage_bytes, m.query_prefix,
+                      m.document_prefix, m.alias);
+    };
+    return identity(a) == identity(b);
+  }
 };
 
 /// errc::invalid_argument or errc::too_large.

@@ -1,8 +1,8 @@
 #include "command/filter_change.hpp"
 
 #include "base/json_cursor.hpp"
+#include "command/json_merge.hpp"
 #include "command/limits.hpp"
-#include "command/patch_warning.hpp"
 
 namespace troupe {
 
@@ -31,6 +31,7 @@ search_request next_listing(const filter_change& change) {
   out.values = change.patch || out.strict;
   out.now_ms = change.progress.now_ms;
   out.matches_from = change.progress.next_key;
+  if (change.patch && out.matches_from->empty()) out.patched_fields = fields_set_by(change.patch->view());
   return out;
 }
 
@@ -41,12 +42,11 @@ void note_warnings(filter_progress& progress, const std::vector<std::string>& te
       all.push_back(all.size() < filter_progress::warnings_max ? text : "further warnings are left out");
 }
 
-/// Cuts the page where the batch is full, and adds the warnings about the patch to it.
+/// Cuts the page where the batch is full. In a dry run, it warns of a patch that would be refused.
 transaction batch_of_page(const filter_change& change, search_result& page) {
   transaction out;
   std::size_t bytes = 0;
   const bool needs_objects = change.patch || change.selected.strict;
-  const dotted_members dotted{change.patch ? change.patch->view() : ""};
   for (std::size_t i = 0; i < page.hits.size(); ++i) {
     const auto& hit = page.hits[i];
     if (needs_objects && !(hit.type == media_type::json && begins_json_object(hit.value.view()))) continue;
@@ -56,8 +56,9 @@ transaction batch_of_page(const filter_change& change, search_result& page) {
       page.hits.resize(i);
       break;
     }
-    if (auto warning = dotted.warning_for(hit.value.view()); !warning.empty())
-      page.warnings.push_back(std::move(warning));
+    if (change.patch && change.selected.dry_run)
+      if (const auto merged = merge_json(hit.value.view(), change.patch->view(), 0); !merged.misfit.empty())
+        page.warnings.push_back("patch: it will be refused, because " + merged.misfit);
     out.compares.push_back(
         {hit.key, compare_target::mod_revision, compare_op::equal, {}, hit.mod_revision.value});
     if (change.patch)

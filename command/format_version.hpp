@@ -34,8 +34,9 @@ inline constexpr format_version command_format_version_level_15 = 15; ///< what 
 inline constexpr format_version command_format_version_places = 16;
 inline constexpr format_version command_format_version_level_18 = 17; ///< what feature level 18 adds
 inline constexpr format_version command_format_version_html_text = 18;
-inline constexpr format_version command_format_version_models = 19; ///< of collections
-inline constexpr format_version command_format_version_newest = command_format_version_models;
+inline constexpr format_version command_format_version_models = 19;   ///< of collections
+inline constexpr format_version command_format_version_level_25 = 20; ///< what feature level 25 adds
+inline constexpr format_version command_format_version_newest = command_format_version_level_25;
 
 /// The feature level that brought a version; above feature_level_newest for one of a later build.
 constexpr feature_level level_of_format(format_version version) {
@@ -55,6 +56,7 @@ constexpr feature_level level_of_format(format_version version) {
   case command_format_version_level_18: return levels::shared_leases;
   case command_format_version_html_text: return levels::html_text;
   case command_format_version_models: return levels::collection_models;
+  case command_format_version_level_25: return levels::lossless_writes;
   default:
     return version <= command_format_version_level ? feature_level_first
                                                    : std::numeric_limits<feature_level>::max();

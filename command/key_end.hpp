@@ -18,7 +18,7 @@ namespace troupe {
 struct key_end {
   enum class kind : std::uint8_t {
     never = 0, ///< the key lasts until it is deleted
-    keep = 1,  ///< the end that the key has; a new key lasts
+    keep = 1,  ///< the end that the key has; a put of an absent key is refused
     after = 2, ///< `ttl_ms` milliseconds of log time after the entry
     lease = 3, ///< the end of `lease`
   };

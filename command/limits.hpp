@@ -134,13 +134,17 @@ inline constexpr std::size_t model_prefix_bytes_max = 1'024;
 inline constexpr std::uint32_t model_passage_bytes_max = 1024 * 1024;
 /// Passages, and so vectors, of one value. A longer text is embedded by its first passages
 /// (docs/guides/semantic-search.md).
-inline constexpr std::uint32_t passages_max = 64;
+inline constexpr std::uint32_t passages_max = 2'048;
+/// The same below feature level 25.
+inline constexpr std::uint32_t few_passages_max = 64;
+/// Passages that one hit shows.
+inline constexpr std::uint32_t hit_passages_max = 64;
 /// Bytes of former and new values that one transaction compares to see whether their vectors can stay.
 /// Further values are embedded again.
 inline constexpr std::size_t compared_text_bytes_max = std::size_t{64} * 1024 * 1024;
-/// Of put_embedding_operation::vectors: that many passages of the largest dimension.
-inline constexpr std::size_t vectors_bytes_max =
-    4 + passages_max * (8 + 4 * std::size_t{vector_dimension_max});
+/// Of put_embedding_operation::vectors, so that they fit a command. Beyond 1,918 dimensions, that allows
+/// fewer passages.
+inline constexpr std::size_t vectors_bytes_max = std::size_t{15} * 1024 * 1024;
 
 /// Hits of one page.
 inline constexpr std::uint32_t search_limit_max = 1'000;
@@ -150,6 +154,8 @@ inline constexpr std::uint32_t group_size_max = 100;
 /// Query, filter, and each field name of a search.
 inline constexpr std::size_t search_query_bytes_max = 8 * 1024;
 inline constexpr std::size_t search_fields_max = 64;
+/// Of search_request::patched_fields.
+inline constexpr std::size_t patched_fields_max = 1'000;
 /// Of a field of a search.
 inline constexpr double field_weight_max = 1'000;
 inline constexpr std::size_t search_facets_max = 16;

@@ -25,6 +25,11 @@ struct write_tracker {
 
 } // namespace
 
+std::string refusal_text(const command_result& r) {
+  const std::string text{explain_refusal(r.code).value().text};
+  return r.cause.empty() ? text : text + ". The cause: " + r.cause;
+}
+
 std::vector<revision_t> revisions_of_results(const command_result& r) {
   write_tracker tracker;
   tracker.add(r.results);

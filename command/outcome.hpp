@@ -58,6 +58,11 @@ enum class outcome : std::uint8_t {
   // From feature level 22 on; likewise.
   model_unknown,
   drops_vectors,
+  // From feature level 25 on; likewise.
+  loses_vector,      ///< a put would drop a client's vector, and does not say so
+  patch_misfits,     ///< a patch would replace the value, or add a stray member
+  exposes_keys,      ///< a change of a collection would have its former keys indexed or embedded
+  settings_conflict, ///< the named settings of a collection do not fit those that it keeps
 };
 
 struct refusal_explanation {
@@ -109,6 +114,17 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
   case outcome::drops_vectors:
     return {{kind::conflict, "keys would lose the vectors that clients gave them; nothing was applied. "
                              "Confirm that with drop_vectors=true or --drop-vectors"}};
+  case outcome::loses_vector:
+    return {{kind::conflict, "the vector that a client has stored would be lost; nothing was applied. Send a "
+                             "new one, or add vector=keep or vector=drop (--keep-vector, --drop-vector)"}};
+  case outcome::patch_misfits:
+    return {{kind::conflict, "the patch does not fit the stored value; nothing was applied"}};
+  case outcome::exposes_keys:
+    return {{kind::conflict,
+             "keys that the collection keeps from an index or a model would reach it; nothing "
+             "was applied. Confirm that with expose_keys=true or --expose-keys"}};
+  case outcome::settings_conflict:
+    return {{kind::invalid, "this does not fit the collection's other settings; nothing was applied"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:
@@ -169,9 +185,14 @@ struct command_result {
   std::vector<std::string> warnings = {};
   /// With outcome::lease_unknown: the lease exists, but not for this user. Never encoded.
   bool foreign_lease = false;
+  /// For people: the key or the setting that a refusal is about, if any. It is not remembered either.
+  std::string cause = {};
 
   friend bool operator==(const command_result&, const command_result&) = default;
 };
+
+/// Returns the text of explain_refusal(), followed by the cause. Precondition: the outcome has such a text.
+std::string refusal_text(const command_result& r);
 
 /// The revision of the key space after each operation, in the order of `results`. A nested transaction comes
 /// before its own operations, and has the revision after the last of them. Precondition: not `truncated`.

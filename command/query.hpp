@@ -34,6 +34,8 @@ struct range_query {
   sort_target sort = sort_target::key;
   revision_filter filter = {}; ///< does not change the count
   bool vectors = false;        ///< as in get_query; they count towards bytes_max
+  /// With `vectors`: those that the cluster has made are left out. Part of feature level 25.
+  bool only_client_vectors = false;
 
   /// Whether it may have to visit many more keys than it returns.
   bool scans() const { return sort != sort_target::key || filter != revision_filter{}; }

@@ -32,7 +32,7 @@ struct write_request {
   /// What the asked node has found out about the values; null: nothing. Never encoded.
   std::shared_ptr<const write_warnings> warnings = {};
   checked_vectors checks = checked_vectors::none; ///< never encoded
-  /// This carries collection_change::omits_prefix to the asked node. It is part of feature level 23.
+  /// A client of feature level 23 or 24 says so that a change of a collection keeps its prefix.
   bool omits_prefix = false;
 
   friend bool operator==(const write_request&, const write_request&) = default;

@@ -37,10 +37,18 @@ weighted_field read_weighted_field(std::string text) {
   return {std::move(text), weight};
 }
 
+bool is_sorted_by_field(const search_request& request) {
+  return !request.sort.empty() && request.sort != sort_by_score;
+}
+
 std::uint32_t fill_of(const search_request& request) {
-  constexpr std::uint32_t least = 10;
-  const bool by_score = request.sort.empty() || request.sort == sort_by_score;
-  return request.fill.value_or(by_score ? std::max(least, request.limit) : least);
+  constexpr std::uint32_t usual_page = 10;
+  return request.fill.value_or(is_sorted_by_field(request) ? 1 : usual_page);
+}
+
+bool needs_level_25(const search_request& request) {
+  return request.relevant == false || request.optional_stop_words || !request.patched_fields.empty() ||
+         std::ranges::any_of(request.further, needs_level_25);
 }
 
 std::string facet_range::min_text() const {

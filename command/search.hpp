@@ -105,8 +105,9 @@ struct search_request {
   std::string distinct = {};
   /// A hit that is a JSON object has only these members, named by their paths; empty: all.
   std::vector<std::string> select = {};
-  /// Semantic and hybrid: only near values are found by meaning, and counted. `sort` implies it.
-  bool relevant = false;
+  /// Semantic and hybrid: only near values are found by meaning, and counted. None: with `sort` or `facets`.
+  /// Below feature level 25, false is sent as none.
+  std::optional<bool> relevant = {};
   /// Plain: values with some of the words follow where fewer than this many have all. None: see fill_of().
   std::optional<std::uint32_t> fill = {};
   /// Searches that are answered with this one, at the same revision. See command/several_searches.hpp.
@@ -127,10 +128,11 @@ struct search_request {
   bool relevant_after_filter = false;
   std::int64_t now_ms = 0; ///< the Unix time that filters and boosts take for now; 0: the node's clock
   /// For changes by filter: lists the values that pass the filter in the order of their keys, from this key
-  /// on, whatever rules hide. search_result::cursor is then the key at which the list continues.
+  /// on, whatever rules hide. search_result::cursor is then the key at which the list continues, and a hit
+  /// has the type `json` if it is read as JSON.
   std::optional<std::string> matches_from = {};
   // The members below are part of feature level 22.
-  std::uint32_t passages = 0; ///< semantic and hybrid: so many of each hit, at most limits::passages_max
+  std::uint32_t passages = 0; ///< semantic and hybrid: so many of each hit, at most limits::hit_passages_max
   /// In place of `vector`: that of this key, which the caller may read. The key is no hit.
   std::optional<std::string> like = {};
   bool include_vectors = false;
@@ -141,16 +143,25 @@ struct search_request {
 
   /// With `matches_from`, this refuses a filter that matches words. It is part of feature level 23.
   bool strict = false;
-  /// A value that lacks only stop words of a plain query counts as having all the words. Only the node's own
-  /// routes set it, and it is never encoded.
-  bool optional_stop_words = false;
+  // The members below are part of feature level 25.
+  /// Plain: a value that lacks only stop words counts as having all the words. None stands for true.
+  std::optional<bool> optional_stop_words = {};
+  /// With `matches_from`: the fields that the change sets. Its filter may ask for the values that lack one,
+  /// even if no value has it yet.
+  std::vector<std::string> patched_fields = {};
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };
 
-/// search_request::fill, or its default: the size of the page, at least 10. With a field to sort by it is 10,
-/// because partial matches then stand among the others.
+/// Returns whether the first sort key is something else than the score.
+bool is_sorted_by_field(const search_request& request);
+
+/// search_request::fill, or its default: 10, whatever the size of the page. If is_sorted_by_field() it is 1,
+/// because partial matches would stand among the others.
 std::uint32_t fill_of(const search_request& request);
+
+/// Returns whether the search, or a further one, has anything that is not encoded below feature level 25.
+bool needs_level_25(const search_request& request);
 
 /// A piece of a value with the matching words marked.
 struct search_snippet {

@@ -98,6 +98,17 @@ void serialize(Archive& ar, sort_key& v, unsigned) {
   ar& v.field;
   ar& v.descending;
 }
+template <class Archive>
+void serialize_relevant(Archive& ar, std::optional<bool>& relevant, unsigned level) {
+  if (level >= levels::search_defaults) {
+    ar& relevant;
+    return;
+  }
+  bool is_asked = relevant == true;
+  ar& is_asked;
+  if constexpr (Archive::is_loading::value)
+    if (is_asked) relevant = true;
+}
 /// Without the further searches, so that no input can nest them.
 template <class Archive>
 void serialize_one(Archive& ar, search_request& v, unsigned level) {
@@ -138,7 +149,7 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
     ar& v.collection;
     ar& v.distinct;
     ar& v.select;
-    ar& v.relevant;
+    serialize_relevant(ar, v.relevant, level);
     ar& v.fill;
   }
   if (level >= levels::places) {
@@ -163,6 +174,9 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
   ar& v.ef;
   ar& v.text_fallback;
   if (level >= levels::guarded_changes) ar& v.strict;
+  if (level < levels::search_defaults) return;
+  ar& v.optional_stop_words;
+  ar& v.patched_fields;
 }
 template <class Archive>
 void serialize(Archive& ar, search_request& v, unsigned level) {

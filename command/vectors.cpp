@@ -22,14 +22,23 @@ T number_at(std::string_view bytes, std::size_t at) {
   return value;
 }
 
-/// The number of passages that the bytes state; 0 if it is impossible.
-std::size_t passages_of(std::string_view bytes) {
+} // namespace
+
+std::size_t passage_count(std::string_view bytes) {
   if (bytes.size() < sizeof(std::uint32_t)) return 0;
   auto count = number_at<std::uint32_t>(bytes, 0);
   return count <= limits::passages_max ? count : 0;
 }
 
-} // namespace
+std::size_t encoded_vectors_size(std::size_t passages, std::uint32_t dimension) {
+  return sizeof(std::uint32_t) + passages * (passage_bytes + dimension * sizeof(float));
+}
+
+std::uint32_t passages_max_of(std::uint32_t dimension, feature_level level) {
+  if (level < levels::whole_embeddings) return limits::few_passages_max;
+  const auto fitting = limits::vectors_bytes_max / encoded_vectors_size(1, dimension);
+  return static_cast<std::uint32_t>(std::min<std::size_t>(limits::passages_max, fitting));
+}
 
 blob encode_vectors(const passage_vectors& v) {
   auto count = v.passages.size();
@@ -51,7 +60,7 @@ blob encode_vectors(const passage_vectors& v) {
 }
 
 bool valid_vectors(std::string_view bytes, std::uint32_t dimension) {
-  auto count = passages_of(bytes);
+  auto count = passage_count(bytes);
   if (count == 0 || dimension == 0 || dimension != dimension_of(bytes)) return false;
   std::size_t at = sizeof(std::uint32_t);
   for (std::size_t i = 0; i < count; ++i, at += passage_bytes)
@@ -64,7 +73,7 @@ result<passage_vectors> decode_vectors(std::string_view bytes, std::uint32_t dim
   if (!valid_vectors(bytes, dimension))
     return error{errc::corrupt, "no vectors of dimension " + std::to_string(dimension)};
   passage_vectors v;
-  v.passages.resize(passages_of(bytes));
+  v.passages.resize(passage_count(bytes));
   std::size_t at = sizeof(std::uint32_t);
   for (auto& [begin, end] : v.passages) {
     begin = number_at<std::uint32_t>(bytes, at);
@@ -77,7 +86,7 @@ result<passage_vectors> decode_vectors(std::string_view bytes, std::uint32_t dim
 }
 
 std::uint32_t dimension_of(std::string_view bytes) {
-  auto count = passages_of(bytes);
+  auto count = passage_count(bytes);
   auto head = sizeof(std::uint32_t) + count * passage_bytes;
   if (count == 0 || bytes.size() < head || (bytes.size() - head) % (count * sizeof(float)) != 0) return 0;
   auto dimension = (bytes.size() - head) / (count * sizeof(float));

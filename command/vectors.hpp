@@ -3,6 +3,7 @@
 // The vectors of one text, and their encoding in put_embedding_operation::vectors.
 
 #include "base/blob.hpp"
+#include "base/feature_level.hpp"
 #include "base/result.hpp"
 
 #include <cstdint>
@@ -35,6 +36,12 @@ blob encode_vectors(const passage_vectors& v);
 result<passage_vectors> decode_vectors(std::string_view bytes, std::uint32_t dimension);
 /// Whether decode_vectors would succeed, without copying.
 bool valid_vectors(std::string_view bytes, std::uint32_t dimension);
+/// Returns the number of passages that encoded vectors state, or 0 if that is impossible.
+std::size_t passage_count(std::string_view bytes);
+/// Returns the size of what encode_vectors() makes of so many vectors.
+std::size_t encoded_vectors_size(std::size_t passages, std::uint32_t dimension);
+/// Returns how many passages of one value are embedded at this dimension and feature level.
+std::uint32_t passages_max_of(std::uint32_t dimension, feature_level level);
 /// The dimension of encoded vectors as their size implies it; 0 when the size fits no dimension.
 std::uint32_t dimension_of(std::string_view bytes);
 

@@ -19,13 +19,11 @@ namespace troupe {
 
 enum class warning_cause : std::uint8_t {
   encoding,   ///< text that is not UTF-8
-  media_type, ///< JSON stored as text, or JSON or text stored as bytes
+  media_type, ///< text stored as bytes
   size,       ///< over [search] value_bytes, or more passages than are embedded
-  fields,     ///< more fields than are indexed
 };
 /// For metrics, in the order of warning_cause.
-inline constexpr std::array<std::string_view, 4> warning_cause_names{"encoding", "media_type", "size",
-                                                                     "fields"};
+inline constexpr std::array<std::string_view, 3> warning_cause_names{"encoding", "media_type", "size"};
 /// Values, by warning_cause.
 using warning_counts = std::array<std::uint64_t, warning_cause_names.size()>;
 

@@ -108,19 +108,19 @@ struct etcd_settings {
 
 /// [search]: settings of this node's indexes. Each node has its own indexes, so nodes may differ.
 struct search_settings {
-  bool text = true;                     ///< keep the inverted index
-  bool vectors = true;                  ///< keep the vector index, if the cluster has an embedding model
-  std::vector<std::string> prefixes;    ///< of the keys that are indexed; empty: all keys
-  std::uint64_t value_bytes = 1u << 20; ///< longer values are not indexed
-  bool text_values = true;              ///< index values of media type text
-  bool json_values = true;              ///< index the strings in JSON values, and their fields for filters
-  std::string synonyms_key;             ///< whose value is the list of synonyms; empty: none
-  std::string language = "english";     ///< of the stemmer (Snowball), or "none"
-  bool stop_words = false;              ///< leave out the most common words; English only
-  bool fold_accents = true;             ///< accents do not matter, where the language has it so
-  double k1 = 1.2;                      ///< BM25: term frequency saturation
-  double b = 0.75;                      ///< BM25: length normalisation
-  std::uint64_t hnsw_m = 16;            ///< M of HNSW: links of a vector in the graph
+  bool text = true;                      ///< keep the inverted index
+  bool vectors = true;                   ///< keep the vector index, if the cluster has an embedding model
+  std::vector<std::string> prefixes;     ///< of the keys that are indexed; empty: all keys
+  std::uint64_t value_bytes = 16u << 20; ///< longer values are not indexed
+  bool text_values = true;               ///< index values of media type text
+  bool json_values = true;               ///< index the strings in JSON values, and their fields for filters
+  std::string synonyms_key;              ///< whose value is the list of synonyms; empty: none
+  std::string language = "english";      ///< of the stemmer (Snowball), or "none"
+  bool stop_words = false;               ///< leave out the most common words; English only
+  bool fold_accents = true;              ///< accents do not matter, where the language has it so
+  double k1 = 1.2;                       ///< BM25: term frequency saturation
+  double b = 0.75;                       ///< BM25: length normalisation
+  std::uint64_t hnsw_m = 16;             ///< M of HNSW: links of a vector in the graph
   std::uint64_t hnsw_ef_construction = 200; ///< efConstruction of HNSW: candidates when a vector is linked
   std::uint64_t hnsw_ef = 64;               ///< ef of HNSW: candidates of a search
   search_syntax default_syntax = search_syntax::plain; ///< of HTTP searches that name none
@@ -158,9 +158,10 @@ struct embedding_settings {
   milliseconds timeout{10'000};                 ///< http: of one attempt
   std::uint64_t retries = 3;                    ///< http: attempts after the first one
   bool replace = false; ///< may drop vectors of clients for another model, and all vectors for provider none
-  std::uint64_t passage_bytes = 2'000;    ///< http: longer texts are split into passages
-  std::string query_prefix;               ///< http, builtin: put in front of each query
-  std::string document_prefix;            ///< http, builtin: put in front of each passage of a value
+  std::uint64_t passage_bytes = 2'000; ///< http: longer texts are split into passages
+  /// http, builtin: put in front of each query. None: the prompt that the files of a built-in model name.
+  std::optional<std::string> query_prefix;
+  std::optional<std::string> document_prefix; ///< likewise, in front of each passage of a value
   bool send_dimensions = false;           ///< http: requests have `dimension` as their member "dimensions"
   std::uint64_t batch_values = 32;        ///< http: the most values in a batch, and passages in a request
   std::uint64_t concurrent_requests = 32; ///< http: for queries, and as many for writes with embed=sync

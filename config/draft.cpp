@@ -185,11 +185,11 @@ result<std::string> parse_header_name(std::string_view text) {
   return std::string(text);
 }
 
-result<std::string> parse_text_prefix(std::string_view text) {
+result<std::optional<std::string>> parse_text_prefix(std::string_view text) {
   if (text.size() > limits::model_prefix_bytes_max)
     return invalid(in_quotes(text) + " is longer than " + std::to_string(limits::model_prefix_bytes_max) +
                    " bytes");
-  return std::string(text);
+  return std::optional<std::string>{text};
 }
 
 result<search_syntax> parse_syntax(std::string_view text) {

@@ -102,7 +102,7 @@ result<std::string> parse_proxy(std::string_view text);
 /// The name of an HTTP header field that a request does not have anyway: 1 to 64 letters, digits, '-', '_'.
 result<std::string> parse_header_name(std::string_view text);
 /// What a model wants in front of its input: at most limits::model_prefix_bytes_max bytes.
-result<std::string> parse_text_prefix(std::string_view text);
+result<std::optional<std::string>> parse_text_prefix(std::string_view text);
 result<search_syntax> parse_syntax(std::string_view text);
 result<bool> parse_values_on_disk(std::string_view text);
 /// "host" or "host:port", as http_settings::hosts has them.

@@ -33,6 +33,10 @@ single_text backup_text(std::string backup_target::*member) {
   return one_text(member, row->parse);
 }
 
+std::string prefix_text(const std::optional<std::string>& prefix) {
+  return prefix.value_or("");
+}
+
 std::vector<text_key> node_text_keys() {
   return {
       {"cluster", "name", read_separately{}, "`\"troupe\"`",
@@ -165,11 +169,14 @@ std::vector<text_key> embedding_text_keys() {
       {"embedding", "ca_file", one_text(&embedding_settings::ca_file, parse_path), "the system's CAs",
        "For `http`: a PEM file of at most 1 MiB with the only CAs to trust for the endpoint and an HTTPS "
        "proxy."},
-      {"embedding", "query_prefix", one_text(&embedding_settings::query_prefix, parse_text_prefix), "none",
+      {"embedding", "query_prefix",
+       one_text(&embedding_settings::query_prefix, parse_text_prefix, prefix_text),
+       "a built-in model's own prompt",
        "For `http` and `builtin`: up to 1,024 bytes that are put before each query, such as `\"query: \"` "
        "for e5 or `\"search_query: \"` for nomic."},
-      {"embedding", "document_prefix", one_text(&embedding_settings::document_prefix, parse_text_prefix),
-       "none",
+      {"embedding", "document_prefix",
+       one_text(&embedding_settings::document_prefix, parse_text_prefix, prefix_text),
+       "a built-in model's own prompt",
        "For `http` and `builtin`: up to 1,024 bytes that are put before each passage of a value, such as "
        "`\"passage: \"` for e5 or `\"search_document: \"` for nomic."},
       {"embedding", "query_members", request_table{&embedding_settings::query_members}, "none",

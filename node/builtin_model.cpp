@@ -50,26 +50,34 @@ result<builtin_model> open_builtin_model(const config::embedding_settings& e) {
                                 "--output-dir makes it)"
                               : "")};
   }
-  const embedder_factory make = [shared = *data,
-                                 prefixes = search::text_prefixes{e.query_prefix, e.document_prefix}]()
-      -> result<std::unique_ptr<search::embedder>> {
+  const auto& opened = **data;
+  const search::text_prefixes prefixes{e.query_prefix.value_or(opened.config.query_prompt),
+                                       e.document_prefix.value_or(opened.config.document_prompt)};
+  const embedder_factory make = [shared = *data, prefixes]() -> result<std::unique_ptr<search::embedder>> {
     auto made = search::bert_model::make(shared, prefixes);
     if (!made) return made.error();
     return std::unique_ptr<search::embedder>{std::move(*made)};
   };
   if (auto usable = make(); !usable)
     return error{usable.error().code, "[embedding] " + usable.error().detail};
-  const auto& opened = **data;
-  return builtin_model{{embedding_provider::builtin, opened.name, opened.config.width, vector_metric::cosine,
-                        0, e.query_prefix, e.document_prefix},
+  return builtin_model{{embedding_provider::builtin,
+                        opened.name,
+                        opened.config.width,
+                        vector_metric::cosine,
+                        0,
+                        prefixes.query,
+                        prefixes.document,
+                        {},
+                        !e.query_prefix,
+                        !e.document_prefix},
                        make,
-                       [shared = *data, prefix = e.document_prefix](std::string_view text, std::size_t most,
+                       [shared = *data, prefix = prefixes.document](std::string_view text, std::size_t most,
                                                                     std::size_t measured_bytes_max) {
                          return shared->passages_of(text, prefix, most, measured_bytes_max);
                        },
                        opened.config.tokens,
                        summary_of(opened),
-                       opened.config.warnings(e.query_prefix, e.document_prefix)};
+                       opened.config.ignored};
 }
 
 result<void> choose_installed_model(config::node_config& config, bool has_file) {

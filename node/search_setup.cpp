@@ -61,9 +61,12 @@ search::index_scope scope_of(const config::search_settings& s) {
   return {s.prefixes, s.value_bytes, s.text_values, s.json_values, s.synonyms_key};
 }
 
-/// A passage is at least about half full, a prefix takes at most half of it, and a token has a byte or more.
-std::size_t bytes_that_always_fit(std::size_t passage_size) {
-  return limits::passages_max * passage_size / 4;
+/// `passage_size` is in the unit of `split`: tokens or bytes.
+search::model_passages passages_of(search::passage_splitter split, std::size_t passage_size,
+                                   std::uint32_t dimension) {
+  const auto most = passages_max_of(dimension, feature_level_newest);
+  // A passage is at least about half full, a prefix takes at most half of it, and a token has a byte or more.
+  return {std::move(split), most * passage_size / 4, most};
 }
 
 /// libcurl reads the file only when it connects.
@@ -91,8 +94,8 @@ result<embedder_factory> http_factory(const config::embedding_settings& e, model
   o.send_dimensions = e.send_dimensions;
   o.passage_bytes = e.passage_bytes;
   o.inputs_max = e.batch_values;
-  o.query_prefix = e.query_prefix;
-  o.document_prefix = e.document_prefix;
+  o.query_prefix = e.query_prefix.value_or("");
+  o.document_prefix = e.document_prefix.value_or("");
   o.query_members = e.query_members.json;
   o.document_members = e.document_members.json;
   if (!e.ca_file.empty())
@@ -132,20 +135,25 @@ result<embedder_factory> open_provider(const config::embedding_settings& e, mode
     for (const auto& warning : opened->warnings)
       spdlog::warn("embedding: {}", warning);
     model = std::move(opened->model);
-    out.passages = {std::move(opened->split), bytes_that_always_fit(opened->passage_tokens)};
+    out.passages = passages_of(std::move(opened->split), opened->passage_tokens, model.dimension);
     return std::move(opened->make);
   }
   // The default size is 0 in the model, whether the file names it or not.
   const auto passage_bytes = e.passage_bytes == net::http_embedder_passage_bytes ? 0 : e.passage_bytes;
-  model = {e.provider,     model_name_of(e), e.dimension, e.metric, static_cast<std::uint32_t>(passage_bytes),
-           e.query_prefix, e.document_prefix};
+  model = {e.provider,
+           model_name_of(e),
+           e.dimension,
+           e.metric,
+           static_cast<std::uint32_t>(passage_bytes),
+           e.query_prefix.value_or(""),
+           e.document_prefix.value_or("")};
   if (e.provider == embedding_provider::client) return embedder_factory{};
-  out.passages = {
+  out.passages = passages_of(
       [bytes = e.passage_bytes](std::string_view text, std::size_t most, std::size_t measured_bytes_max) {
         return search::split_passages(text, {bytes, bytes, most, measured_bytes_max},
                                       [](std::string_view part) { return part.size(); });
       },
-      bytes_that_always_fit(e.passage_bytes)};
+      e.passage_bytes, e.dimension);
   return http_factory(e, out);
 }
 

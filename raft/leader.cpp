@@ -6,6 +6,8 @@
 #include "base/deliberate_bug.hpp"
 #include "base/mark.hpp"
 
+#include <boost/container/small_vector.hpp>
+
 #include <algorithm>
 #include <functional>
 #include <utility>
@@ -87,8 +89,7 @@ void fsm::check_proof(leader_role& role, const node_id& from, progress& pr, cons
 
 template <class Value>
 Value fsm::reached_by_quorum(const leader_role& role, Value own, Value progress::*member) const {
-  std::vector<Value> values;
-  values.reserve(role.others.size() + 1);
+  boost::container::small_vector<Value, 7> values;
   if (is_voter(self_)) values.push_back(own);
   for (auto& [id, pr] : role.others)
     if (pr.voter) values.push_back(pr.*member);

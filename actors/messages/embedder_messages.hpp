@@ -44,6 +44,14 @@ struct embed_texts {
   /// Of a single text. Only what is a mistake to the model is corrected: it knows words that no value has.
   std::vector<search::mistyped_word> mistyped = {};
   search::text_role role = search::text_role::stored;
+  std::uint32_t passages_max = limits::few_passages_max;
+  std::optional<search::text_prefixes> prefixes = {};
+
+  /// Sets the two members above for the model that is in force at this feature level.
+  void follow(const embedding_model& model, feature_level level) {
+    passages_max = passages_max_of(model.dimension, level);
+    prefixes = {model.query_prefix, model.document_prefix};
+  }
 
   /// How long to wait for the answer. CAF takes 0 for no limit.
   std::chrono::milliseconds timeout(std::int64_t now_ms) const {
@@ -82,7 +90,9 @@ struct model_worker {
 
 /// Null: this node cannot run the model.
 inline embed_worker_actor worker_for(const std::vector<model_worker>& all, const embedding_model& model) {
-  const auto found = std::ranges::find(all, model, &model_worker::model);
+  const auto found = std::ranges::find_if(all, [&](const model_worker& one) {
+    return one.model == model || one.model.at_level(feature_level_first) == model;
+  });
   return found == all.end() ? embed_worker_actor{} : found->worker;
 }
 

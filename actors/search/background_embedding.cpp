@@ -97,7 +97,7 @@ void background_embedding::on_pending(pending_values& p) {
   const auto former_model = model_.id();
   const auto step = model_.compare_with(p, pace_.now_ms());
   if (model_.id() != former_model) suspects_.clear();
-  if (step == model_keeper::step::propose) return propose(set_embedding{options_.model});
+  if (step == model_keeper::step::propose) return propose(set_embedding{model_.own()});
   if (step != model_keeper::step::embed) {
     pace_.pause_for(step == model_keeper::step::wait_briefly ? first_level_pause_ms : options_.pause_ms);
     return await_tick();
@@ -119,10 +119,12 @@ background_embedding::shares_of(const std::vector<key_value>& values) const {
   std::vector<batch_share> shares(pace_.threads());
   for (std::size_t i = 0; i < values.size(); ++i) {
     const auto& v = values[i];
-    auto text = search::text_to_embed(options_.scope, model_.collections(), v.key, v.value.view(), v.type);
+    auto text = search::text_to_embed(options_.scope, model_.collections(), v.key, v.value.view(), v.type,
+                                      model_.level());
     if (!text) continue;
     auto& least = *std::ranges::min_element(shares, {}, &batch_share::bytes);
     least.bytes += text->size();
+    least.asked.follow(model_.own(), model_.level());
     least.asked.texts.push_back(std::move(*text));
     least.places.push_back(i);
   }

@@ -6,6 +6,7 @@
 #include "base/deadline.hpp"
 #include "base/ids.hpp"
 #include "command/key_ranges.hpp"
+#include "command/limits.hpp"
 #include "command/search.hpp"
 
 #include <cstdint>
@@ -31,9 +32,15 @@ public:
     bool counts_cut = false;
     bool text_fallback = false;
     index_t collections = {}; ///< their version then
-    std::uint64_t used = 0; ///< the larger, the later it was last used
-    deadline expiry = {};   ///< of results that are not used again
+    std::uint64_t used = 0;   ///< the larger, the later it was last used
+    deadline expiry = {};     ///< of results that are not used again
     std::size_t bytes = 0;
+
+    /// Returns whether there are more results than a search can keep.
+    bool is_cut() const {
+      return hits.size() == limits::search_results_max / request.group_size.value_or(1) &&
+             (total > hits.size() || counts_cut);
+    }
   };
 
   static constexpr std::size_t entries_max = 64;

@@ -74,10 +74,11 @@ bool model_keeper::must_keep(const embedding_model& now, std::int64_t now_ms) {
 }
 
 model_keeper::step model_keeper::compare_with(const pending_values& state, std::int64_t now_ms) {
-  const auto now = model_in_force(options_.model, state);
+  level_ = state.level;
+  const auto now = model_in_force(own(), state);
   collections_ = state.collections;
   id_ = now.id;
-  agrees_ = now.model == options_.model;
+  agrees_ = now.model == own();
   if (agrees_) return step::embed;
   if (keeps_its_model(options_, state)) {
     say_model_is_kept(now.model);

@@ -32,12 +32,16 @@ public:
   // storage::embedded_by().
   model_id id() const { return id_; }
   const collection_table& collections() const { return collections_; }
+  feature_level level() const { return level_; }
+  /// Returns the configured model as it is at that level.
+  embedding_model own() const { return options_.model.at_level(level_); }
   /// Returns whether storage may hold the next request for values until there is one. The first request must
   /// not wait, because its answer says which model the cluster has. Nor must a request after an answer with
-  /// another model, since the configured one may have to be proposed again. It may wait, though, if no model
-  /// is configured and none has been seen.
+  /// another model, since the configured one may have to be proposed again, also when the level rises. It may
+  /// wait, though, if no model is configured and none has been seen.
   bool may_wait_for_values() const {
-    return agrees_ || (!id_ && options_.model.provider == embedding_provider::none);
+    return (agrees_ && own() == options_.model) ||
+           (!id_ && options_.model.provider == embedding_provider::none);
   }
 
 private:
@@ -54,6 +58,7 @@ private:
   const embedder_options& options_;
   model_id id_;
   collection_table collections_;
+  feature_level level_ = feature_level_first;
   bool agrees_ = false;
   bool said_kept_ = false;
   std::int64_t next_warning_ms_ = 0;

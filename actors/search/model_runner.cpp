@@ -76,8 +76,8 @@ embedded_texts model_runner::embed(embed_texts& asked) {
     if (asked.deadline_ms == 0 || !o.now_ms) return std::numeric_limits<std::int64_t>::max();
     return asked.deadline_ms - o.now_ms();
   };
-  auto batch =
-      model_->embed_all(asked.texts, {asked.role, time_left_ms, [this] { return stopping_->load(); }});
+  auto batch = model_->embed_all(asked.texts, {asked.role, time_left_ms, [this] { return stopping_->load(); },
+                                               asked.passages_max, asked.prefixes});
   for (auto& made : batch.texts)
     out.attempts.push_back(attempt_of(std::move(made)));
   out.outage = std::move(batch.outage);

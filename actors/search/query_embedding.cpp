@@ -125,6 +125,7 @@ void query_embedding::embed(const search_ptr& s, std::size_t number,
   if (request.text_fallback)
     texts.deadline_ms -= (texts.deadline_ms - context_.time()) / 2; // the rest is for words
   texts.role = search::text_role::query;
+  texts.follow(s->embedded_by.at(number), feature_level_newest);
   texts.mistyped = std::move(mistyped);
   ++embedding_queries_[worker];
   const auto timeout = texts.timeout(context_.time());

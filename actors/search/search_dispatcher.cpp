@@ -209,7 +209,11 @@ bool search_dispatcher::prepare_search(running_search& s, search_job& job) {
   if (!job.page)
     answers_.fail(s.asked, failed_search(search_outcome::cursor_gone,
                                          "this cursor has expired, or belongs to another node"));
-  return job.page != nullptr;
+  else if (job.page->hits.empty())
+    answers_.fail(s.asked, bad_search("cursor", "there are more results, but a search goes no further than " +
+                                                    std::to_string(limits::search_results_max) +
+                                                    " hits; divide it with a filter, or scan the keys"));
+  return job.page && !job.page->hits.empty();
 }
 
 bool search_dispatcher::begin(const search_ptr& s, search_job job) {
@@ -261,9 +265,9 @@ void search_dispatcher::send_page(const routed_search& s, user_id user, key_rang
                         context_.index().table().version()},
                        context_.now_ms(), options_.memory->cache_room(kept_results::bytes_max)),
              s.request.offset};
-  // Results that were pushed out meanwhile still get a cursor, which then says so.
+  // Results that were pushed out meanwhile, or go on beyond the limit, still get a cursor that says so.
   const auto* kept = kept_.find(place->number, context_.now_ms());
-  if (const auto next = place->next + page.hits.size(); !kept || next < kept->hits.size())
+  if (const auto next = place->next + page.hits.size(); !kept || next < kept->hits.size() || kept->is_cut())
     page.cursor = kept_.cursor(place->number, static_cast<std::uint32_t>(next));
   answers_.send(s, std::move(page));
 }

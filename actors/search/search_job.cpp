@@ -111,8 +111,6 @@ search_result first_page(const search_job& job, search::workspace& space, const 
   all.highlights = false;
   all.values = true;
   all.select.clear(); // highlights need the whole value
-  all.fill = fill_of(request);
-  all.fill_before_filter = request.fill_before_filter || !request.fill;
   auto out = find_in_index(job, space, all);
   all_hits = std::move(out.hits);
   const auto rest = std::span{all_hits}.subspan(std::min<std::size_t>(request.offset, all_hits.size()));

@@ -11,7 +11,7 @@ namespace troupe {
 /// them again. If a value or its model changes meanwhile, applying ignores its embedding.
 class unstored_embeddings {
 public:
-  /// A proposal is full when its vectors reach this size. Its last embedding may exceed it.
+  /// The vectors of a proposal have at most this size, unless they are those of one value.
   static constexpr std::size_t proposal_bytes = std::size_t{4} << 20;
 
   bool empty() const { return waiting_.empty(); }
@@ -22,9 +22,10 @@ public:
   transaction next_proposal() {
     transaction out;
     std::size_t bytes = 0;
-    for (auto next = waiting_.begin(); next != waiting_.end() && bytes < proposal_bytes; ++next) {
-      bytes += next->vectors.size();
-      out.success.emplace_back(*next);
+    for (const auto& next : waiting_) {
+      bytes += next.vectors.size();
+      if (bytes > proposal_bytes && !out.success.empty()) break;
+      out.success.emplace_back(next);
     }
     proposed_ = std::ssize(out.success);
     return out;

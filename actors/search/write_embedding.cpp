@@ -24,8 +24,8 @@ std::optional<passage_vectors> reusable_vectors(const embedder_options& options,
                                                 const std::string& key, const std::string& text) {
   const auto former = std::ranges::find(state.former, key, &storage::key_change::key);
   if (former == state.former.end() || !former->embedding || former->embedding->vectors.empty() ||
-      search::text_to_embed(options.scope, state.collections, key, former->value.view(), former->type) !=
-          text)
+      search::text_to_embed(options.scope, state.collections, key, former->value.view(), former->type,
+                            state.level) != text)
     return std::nullopt;
   const auto bytes = former->embedding->vectors.view();
   return decode_vectors(bytes, dimension_of(bytes)).value();
@@ -110,7 +110,8 @@ void write_embedding::share_out(const shared_write& w) {
     const auto& model = w->state.collections.model_of(op->key, w->state.embedding.model);
     const auto worker = worker_for(o.write_workers, model);
     if (!worker) return refuse(w, refusal_kind::overloaded, "not applied: " + model_is_missing(model));
-    auto text = search::text_to_embed(o.scope, w->state.collections, op->key, op->value.view(), op->type);
+    auto text = search::text_to_embed(o.scope, w->state.collections, op->key, op->value.view(), op->type,
+                                      w->state.level);
     count += text ? 1 : 0;
     if (!text) {
       w->made.emplace(op, embedding_attempt{attempt_result::nothing, {}, {}});
@@ -118,6 +119,7 @@ void write_embedding::share_out(const shared_write& w) {
       w->made.emplace(op, embedding_attempt{attempt_result::embedded, *std::move(reused), {}});
     } else {
       shares[worker].puts.push_back(op);
+      shares[worker].texts.follow(model, w->state.level);
       shares[worker].texts.texts.push_back(std::move(*text));
     }
   }

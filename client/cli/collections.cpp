@@ -31,7 +31,26 @@ struct collection_arguments {
   std::string metric = "cosine";
   bool default_model = false;
   bool drop_vectors = false;
+  bool expose_keys = false;
+  std::vector<std::string> resets;
+  const CLI::App* put = nullptr; ///< knows which options were given
 };
+
+/// Returns the settings that the options of `put` give a value.
+setting_set given_settings(const CLI::App& put) {
+  constexpr std::pair<const char*, std::string_view> others[]{
+      {"--no-index", "index"}, {"--no-embed", "embed"}, {"--synonyms-file", "synonyms"},
+      {"--pin", "rules"},      {"--hide", "rules"},     {"--rules-file", "rules"}};
+  setting_set given = 0;
+  for (const auto& [option, setting] : others)
+    if (put.count(option) > 0) given |= setting_named(setting);
+  for (const auto* option : put.parse_order()) {
+    auto name = option->get_single_name();
+    std::ranges::replace(name, '-', '_');
+    given |= setting_named(name);
+  }
+  return given;
+}
 
 result<std::vector<query_rule>> rules_from(const collection_arguments& a) {
   std::vector<query_rule> rules;
@@ -60,7 +79,8 @@ result<collection_settings> settings_from(const collection_arguments& a) {
   settings.prefix = a.prefix.value_or(a.name + "/");
   settings.index = !a.no_index;
   settings.embed = !a.no_embed;
-  if (a.default_model || !a.model.empty()) settings.model = named_model(a.model);
+  if (a.default_model || std::ranges::count(a.resets, "model") > 0 || !a.model.empty())
+    settings.model = named_model(a.model);
   if (a.dimension)
     settings.model =
         client_vectors(*a.dimension, static_cast<vector_metric>(std::ranges::find(metric_names, a.metric) -
@@ -90,13 +110,20 @@ exit_code show_collection_change(const cli_options& o, const result<command_resu
 exit_code run_collection_put(const cli_options& o, const collection_arguments& a) {
   auto settings = settings_from(a);
   if (!settings) return say(o, settings.error());
+  const auto given = given_settings(*a.put);
+  auto kept = all_settings & ~given;
+  for (const auto& name : a.resets) {
+    if (name == "model" ? a.dimension || !a.model.empty() : (given & setting_named(name)) != 0)
+      return say(o, {failure_kind::invalid, "--reset " + name + " contradicts another option"});
+    kept &= ~setting_named(name);
+  }
   return show_collection_change(o, client{o.endpoints, o.client}.change_collection(
-                                       {a.name, *std::move(settings), a.drop_vectors, !a.prefix}));
+                                       {a.name, *std::move(settings), a.drop_vectors, kept, a.expose_keys}));
 }
 
 exit_code run_collection_remove(const cli_options& o, const collection_arguments& a) {
-  return show_collection_change(
-      o, client{o.endpoints, o.client}.change_collection({a.name, std::nullopt, a.drop_vectors}));
+  return show_collection_change(o, client{o.endpoints, o.client}.change_collection(
+                                       {a.name, std::nullopt, a.drop_vectors, 0, a.expose_keys}));
 }
 
 std::string collection_line(const collection_status& c) {
@@ -176,12 +203,10 @@ void add_collection_settings(CLI::App& put, collection_arguments& a) {
   list("--fields", a.settings.fields, "search only these fields, with optional weights: title^3,body");
   auto* embedded = list("--embed", a.settings.embedded_fields, "embed only these fields");
   put.add_flag("--no-embed", a.no_embed, "do not embed its values")->excludes(embedded);
-  auto* model =
-      put.add_option("--model", a.model, "embed with this table of [embedding.models]; stays if left out")
-          ->type_name("NAME")
-          ->check(not_empty);
-  auto* own = put.add_option("--client-vectors", a.dimension,
-                             "take vectors of this dimension from clients; stays if left out")
+  auto* model = put.add_option("--model", a.model, "embed with this table of [embedding.models]")
+                    ->type_name("NAME")
+                    ->check(not_empty);
+  auto* own = put.add_option("--client-vectors", a.dimension, "take vectors of this dimension from clients")
                   ->type_name("N")
                   ->excludes(model);
   put.add_option("--metric", a.metric, "how those vectors are compared; by default cosine")
@@ -221,6 +246,17 @@ void add_collection_settings(CLI::App& put, collection_arguments& a) {
   put.add_option("--rules-file", a.rules_file, "file with a JSON array of rules that pin and hide keys")
       ->type_name("FILE")
       ->check(not_empty);
+  auto resettable = setting_names();
+  resettable.emplace_back("model");
+  put.add_option("--reset", a.resets, "give these settings their defaults again, such as index or synonyms")
+      ->type_name("SETTING,...")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::IsMember(resettable).description(""))
+      ->transform([](std::string name) {
+        std::ranges::replace(name, '-', '_');
+        return name;
+      });
   put.add_option("--collation", a.settings.collation,
                  "sort strings in the alphabetical order of this language: en")
       ->type_name("LANGUAGE")
@@ -254,12 +290,17 @@ void add_collection_commands(CLI::App& app, cli_actions& actions) {
     actions[added] = [a, run](const cli_options& o) { return run(o, *a); };
     return added;
   };
-  auto* put = add("put", true, "create a collection, or replace all its settings", run_collection_put);
+  auto* put =
+      add("put", true, "create a collection, or change the settings that are given", run_collection_put);
   add_collection_settings(*put, *a);
+  a->put = put;
   auto* remove = add("remove", true, "remove a collection; its keys stay, and are indexed like others",
                      run_collection_remove);
-  for (auto* one : {put, remove})
+  for (auto* one : {put, remove}) {
     one->add_flag("--drop-vectors", a->drop_vectors, "confirm that keys may lose the vectors of clients");
+    one->add_flag("--expose-keys", a->expose_keys,
+                  "confirm that keys which leave the collection are indexed");
+  }
   add("show", true, "show the settings of a collection", run_collection_show);
   add("list", false, "list all collections, with counts and indexing progress", run_collection_list);
 }

@@ -37,6 +37,7 @@ struct key_arguments : read_arguments {
   bool previous = false;
   bool embed = false;
   bool keep_vector = false;
+  bool drop_vector = false;
   expiry_arguments expiry;
   std::int64_t by = 1;
   range_to_delete range;
@@ -205,8 +206,8 @@ exit_code run_put(const key_arguments& o) {
     type = media_type::json;
   }
   client store{o.endpoints, o.client};
-  auto done = store.put_with(
-      {o.key, blob{*value}, type, condition_of(o), o.embed, end_of(o.expiry), o.previous, o.keep_vector});
+  auto done = store.put_with({o.key, blob{*value}, type, condition_of(o), o.embed, end_of(o.expiry),
+                              o.previous, o.keep_vector, o.drop_vector});
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
   if (o.json_output) return show_change(o, put_json(o.key, *done, end_of(o.expiry), o.previous));
@@ -306,7 +307,9 @@ exit_code run_scan(const scan_arguments& o) {
   first.end = prefix_end(o.prefix);
   first.keys_only = o.keys_only;
   first.reverse = o.reverse;
-  first.vectors = o.vectors;
+  // A dump needs the vectors that only clients can make again.
+  first.only_client_vectors = o.json_output && !o.vectors && !o.keys_only;
+  first.vectors = o.vectors || first.only_client_vectors;
   std::uint64_t superseded = 0;
   if (o.revision) first.at = revision_t{*o.revision};
   for (std::optional<range_query> range = first; range && left > 0;) {
@@ -316,8 +319,10 @@ exit_code run_scan(const scan_arguments& o) {
     std::string out;
     for (std::size_t i = 0; i < page->items.size(); ++i) {
       const auto& item = page->items[i];
+      const auto* vectors = page->vectors_of(i);
+      if (vectors && !o.vectors && !vectors->from_client && !vectors->superseded) vectors = nullptr;
       if (o.json_output || o.vectors)
-        out += scan_item_json(item, o.keys_only, page->end_of(i), page->vectors_of(i), o.format);
+        out += scan_item_json(item, o.keys_only, page->end_of(i), vectors, o.format);
       else
         out += o.keys_only ? item.key + "\n" : as_scan_line(item);
     }
@@ -365,6 +370,7 @@ void add_key_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
   add_end(*put, o.expiry, "expire the key after this time, such as 30s; keep preserves the current expiry");
   add_embed(*put, o.embed);
   put->add_flag("--keep-vector", o.keep_vector, "keep the vector that a client stored for the key");
+  put->add_flag("--drop-vector", o.drop_vector, "drop that vector")->excludes("--keep-vector");
   put->add_flag("--if-absent", o.if_absent, "only if the key does not exist")->excludes("--if-revision");
   actions[put] = run_with(given, run_put);
 
@@ -418,8 +424,9 @@ void add_scan_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
   scan->add_flag("--keys-only", o.keys_only, "omit the values");
   scan->add_flag("--reverse", o.reverse, "list in descending order");
   add_read_options(*scan, o);
-  scan->add_flag("--json", raw.json, "print one JSON document per line");
-  scan->add_flag("--vectors", o.vectors, "like --json, and include the vectors")->excludes("--keys-only");
+  scan->add_flag("--json", raw.json, "print one JSON document per line, with the vectors of clients");
+  scan->add_flag("--vectors", o.vectors, "like --json, and also include the vectors that a model has made")
+      ->excludes("--keys-only");
   add_vector_format(*scan, o);
   actions[scan] = run_with(given, run_scan);
 

@@ -224,7 +224,7 @@ result<void> prepare_import_collection(const import_arguments& o, client& to,
   return {};
 }
 
-result<void> write_items(const cli_options& o, importer::source& from, bulk_loader& loader,
+result<void> write_items(const import_arguments& o, importer::source& from, bulk_loader& loader,
                          client_sync* sync) {
   progress line{o, "writing", progress::unit::bytes};
   std::uint64_t first = 0; // lines of the items that wait in the loader
@@ -242,6 +242,7 @@ result<void> write_items(const cli_options& o, importer::source& from, bulk_load
     const auto wanted = sync ? sync->must_write(item) : troupe::result<bool>{true};
     if (!wanted) return bad_input(from.named(wanted.error()));
     if (!*wanted) continue;
+    importer::choose_vector(item.operations, o.reading.vector);
     if (auto added = loader.add(std::move(item.operations)); !added) return in_lines(added.error());
     last = item.where.line;
     if (loader.waiting() == 1) first = last;
@@ -274,7 +275,6 @@ exit_code import_file(import_arguments o) {
   const auto checked = check_input(o, from, sync.get());
   if (!checked) return say(o, checked.error());
   report_findings(o, from, checked->items);
-  if (sync) warn(o, sync->warnings());
   report_superseded_vectors(o, lines.superseded_vectors);
   if (o.dry_run) return show_dry_run(o, from, *checked, sync.get());
 
@@ -334,6 +334,14 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_argument
           ->transform(natural_number)
           ->type_name("NUMBER")
           ->needs("--sync"),
+      command.add_flag_callback(
+          "--keep-vector", [&] { reading.vector = importer::former_vector::keep; },
+          "changed values keep the vectors that clients stored for them"),
+      command
+          .add_flag_callback(
+              "--drop-vector", [&] { reading.vector = importer::former_vector::drop; },
+              "changed values lose those vectors")
+          ->excludes("--keep-vector"),
       command.add_flag("--dry-run", o.dry_run,
                        "write nothing: check the input, and show its format and first records"),
       command

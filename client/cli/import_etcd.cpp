@@ -57,8 +57,9 @@ result<std::uint64_t> check_etcd_copy(const load_arguments& o, client& to, const
 
 class etcd_writer {
 public:
-  etcd_writer(const cli_options& o, client& to, bulk_loader& loader, std::uint64_t keys)
-      : to_(&to), loader_(&loader), keys_(keys), line_(o, "writing", progress::unit::keys) {}
+  etcd_writer(const load_arguments& o, client& to, bulk_loader& loader, std::uint64_t keys)
+      : to_(&to), loader_(&loader), keys_(keys), replaces_(o.replace),
+        line_(o, "writing", progress::unit::keys) {}
 
   /// Keys with a lease come last, because its time runs from its grant.
   result<void> write(importer::etcd_copy& copy) {
@@ -84,6 +85,7 @@ private:
     auto put = from.read(at);
     if (!put) return etcd_failure(put.error());
     if (lease) put->end = key_end::with(lease);
+    put->drop_vector = replaces_;
     const auto before = loader_->written();
     if (auto added = loader_->add({*std::move(put)}); !added) return added;
     if (loader_->written() == before) return {};
@@ -119,6 +121,7 @@ private:
   client* to_;
   bulk_loader* loader_;
   std::uint64_t keys_;
+  bool replaces_;
   std::uint64_t renumbered_ = 0;
   progress line_;
 };

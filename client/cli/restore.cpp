@@ -9,6 +9,7 @@
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
 #include "client/cli/restored_collections.hpp"
+#include "formats/import/options.hpp"
 #include "program/backup_options.hpp"
 #include "program/spilled_values.hpp"
 #include "storage/snapshots/read_view.hpp"
@@ -148,6 +149,7 @@ result<void> load_keys(const load_arguments& o, storage::read_view& from, restor
       if (!item.key.starts_with(o.prefix)) continue;
       item.load();
       auto put = operations_for(item, ends.of(item.key), vectors);
+      if (o.replace) importer::choose_vector(put, importer::former_vector::drop);
       auto added = o.missing_only ? loader.add_if_missing(std::move(put)) : loader.add(std::move(put));
       if (!added) return added;
       line.show(loader.written() + loader.left_out(), o.prefix.empty() ? keys : 0);

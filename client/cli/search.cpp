@@ -20,7 +20,7 @@ struct search_arguments : cli_options {
   struct given_member {
     std::optional<std::string> text;
     std::optional<std::uint64_t> number;
-    bool flag = false;
+    std::optional<bool> flag;
   };
   std::map<std::string, given_member> members; ///< of net::search_options()
   std::optional<std::string> query, min_similarity, near, box, keys, keys_file;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "command/decimal.hpp"
 #include "command/operations/traits.hpp"
 
 namespace troupe {
@@ -10,7 +11,8 @@ enum class compare_target : std::uint8_t {
   create_revision = 2,
   version = 3,
   exists = 4,
-  lease = 5 ///< its id; 0 for a key without one
+  lease = 5, ///< its id; 0 for a key without one
+  number = 6 ///< the value as a decimal number. The comparison fails if it is none. Part of feature level 25
 };
 enum class compare_op : std::uint8_t { equal = 0, not_equal = 1, less = 2, greater = 3 };
 
@@ -20,7 +22,7 @@ struct compare {
   std::string key;
   compare_target target = compare_target::exists;
   compare_op op = compare_op::equal;
-  blob value;               ///< operand when target is value
+  blob value;               ///< operand when target is value or number
   std::uint64_t number = 0; ///< operand of every other target; exists compares with 0 or 1
   /// Makes it a condition on every key k with key <= k < end (empty: no upper bound). A range without keys
   /// counts as one absent key.
@@ -29,19 +31,25 @@ struct compare {
 
   // As the traits of an operation.
   format_version format() const {
+    if (target == compare_target::number) return command_format_version_level_25;
     const bool rich = end || must_exist || target == compare_target::lease;
     return rich ? command_format_version_rich : command_format_version;
   }
   key_footprint footprint() const {
     return {end ? key_span::range(key, *end) : key_span::one(key), true, write_kind::none, nullptr};
   }
-  result<void> validate(const command_bounds& bounds) const { return validate_value(key, value, bounds); }
+  result<void> validate(const command_bounds& bounds) const {
+    if (target == compare_target::number && !decimal::read(value.view()))
+      return error{errc::invalid_argument, "a numeric compare needs a decimal number of at most " +
+                                               std::to_string(decimal::bytes_max) + " bytes"};
+    return validate_value(key, value, bounds);
+  }
 
   friend bool operator==(const compare&, const compare&) = default;
 };
 
 constexpr bool is_valid(compare_target v) {
-  return v <= compare_target::lease;
+  return v <= compare_target::number;
 }
 constexpr bool is_valid(compare_op v) {
   return v <= compare_op::greater;

@@ -14,8 +14,8 @@ struct merge_patch_result {
 
 /// Changes a JSON value by a JSON Merge Patch (RFC 7396); an absent key is created. The key keeps its expiry,
 /// media type and client's vector, and what the patch does not name keeps its bytes. Of members with equal
-/// names the last counts. The whole transaction is refused if the value or the patch is no JSON, or the
-/// result is too large.
+/// names the last counts. The whole transaction is refused if the value or the patch is no JSON, if the
+/// result is too large, or for a merged_json::misfit.
 struct merge_patch_operation {
   /// Of the patch: members of all its objects outside of arrays, and how deeply these objects are nested.
   static constexpr std::size_t members_max = 100'000;

@@ -20,10 +20,14 @@ struct put_operation {
   key_end end = {};
   bool previous = false;   ///< asks for put_result::previous
   bool must_exist = false; ///< an absent key refuses the whole transaction
-  bool keep_vector = false; ///< the new value gets the vector that a client has stored for the former one
+  // Without either of these, an unchanged value keeps the vector that a client has stored for it, and a
+  // changed one refuses the transaction unless that stores a new vector. See outcome::loses_vector.
+  bool keep_vector = false; ///< the new value gets that vector
+  bool drop_vector = false; ///< it does not
 
   using result_type = put_result;
   format_version format() const {
+    if (drop_vector) return command_format_version_level_25;
     if (keep_vector) return command_format_version_keep_vector;
     if (previous || must_exist) return command_format_version_rich;
     return end == key_end{} ? command_format_version : command_format_version_end;
@@ -34,7 +38,11 @@ struct put_operation {
     const bool reads = previous || must_exist || end.when == key_end::kind::lease;
     return {key_span::one(key), reads, write_kind::value, &end};
   }
-  result<void> validate(const command_bounds& bounds) const { return validate_value(key, value, bounds); }
+  result<void> validate(const command_bounds& bounds) const {
+    if (keep_vector && drop_vector)
+      return error{errc::invalid_argument, "a put either keeps the vector or drops it"};
+    return validate_value(key, value, bounds);
+  }
 
   friend bool operator==(const put_operation&, const put_operation&) = default;
 };
@@ -49,6 +57,7 @@ void serialize(Archive& ar, put_operation& v, unsigned level) {
   ar& v.previous;
   ar& v.must_exist;
   if (level >= levels::kept_vectors) ar& v.keep_vector;
+  if (level >= levels::lossless_writes) ar& v.drop_vector;
 }
 template <class Archive>
 void serialize(Archive& ar, put_result& v, unsigned level) {

@@ -5,6 +5,11 @@
 
 namespace troupe {
 
+format_version put_embedding_operation::format() const {
+  return passage_count(vectors.view()) > limits::few_passages_max ? command_format_version_level_25
+                                                                  : command_format_version_embedding;
+}
+
 result<void> put_embedding_operation::validate(const command_bounds&) const {
   if (outcome != embedding_outcome::embedded) {
     if (vectors.empty()) return {};

@@ -38,7 +38,7 @@ struct put_embedding_operation {
   blob vectors;
 
   using result_type = put_embedding_result;
-  format_version format() const { return command_format_version_embedding; }
+  format_version format() const;
   bool may_grow() const { return !vectors.empty(); }
   key_footprint footprint() const { return {key_span::one(key), false, write_kind::embedding, nullptr}; }
   /// Does not check the dimension: the model may change until the command is applied.

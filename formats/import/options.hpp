@@ -70,6 +70,17 @@ struct reading_bounds {
   std::function<result<void>()> may_go_on{};
 };
 
+/// What becomes of the vector that a client has stored for a value which an import changes.
+enum class former_vector : std::uint8_t { refuse, keep, drop };
+
+/// Applies that choice to the operations of one item, unless they say themselves what the vector is.
+inline void choose_vector(std::vector<operation>& item, former_vector choice) {
+  auto* put = item.size() == 1 ? std::get_if<put_operation>(&item.front()) : nullptr;
+  if (put == nullptr || put->keep_vector || put->drop_vector) return;
+  put->keep_vector = choice == former_vector::keep;
+  put->drop_vector = choice == former_vector::drop;
+}
+
 struct options {
   std::optional<format> form{};
   std::string encoding{};
@@ -86,6 +97,7 @@ struct options {
   std::string sheet{};                ///< its name, or its number from 1 on
   std::string member{};               ///< its path in a ZIP archive
   std::string extension{};            ///< as ".csv", for a file whose name does not tell its format
+  former_vector vector = former_vector::refuse;
   dump_parser parse_dump_line{};
   reading_bounds bounds{};
   /// Is told each question before the error that asks it in words.

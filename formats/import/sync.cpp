@@ -101,7 +101,7 @@ result<void> prefix_sync::each_page(range_query range, const page_visitor& use) 
   }
 }
 
-bool prefix_sync::compare_with(const key_value& stored, bool expires, std::string_view key_field) {
+void prefix_sync::compare_with(const key_value& stored, bool expires, std::string_view key_field) {
   const auto hashes = record_of(stored.key, stored.value.view());
   const bool is_newer = stored.mod_revision > begun_;
   auto* in_file = find_key(hashes);
@@ -113,53 +113,28 @@ bool prefix_sync::compare_with(const key_value& stored, bool expires, std::strin
     ++(is_newer ? counts_.kept : counts_.deleted);
     if (!is_newer && counts_.deleted <= checked_input::first_items_max)
       counts_.first_deleted.push_back(stored.key);
-    return false;
+    return;
   }
   if (counts_.created > 0) --counts_.created;
   if (same != nullptr || (repeats_ && is_newer)) {
     (same != nullptr ? same : in_file)->stays = true;
     ++(same != nullptr ? counts_.unchanged : counts_.kept);
-    return false;
+    return;
   }
   ++counts_.updated;
   if (!object.empty() && fields_.lacks_all_of(in_file->fields, object, key_field) && stored_.emptied++ == 0)
     stored_.first_emptied = stored.key;
-  return true;
-}
-
-/// Vectors are large, so they are read only where values are replaced. Those keys are ascending.
-result<void> prefix_sync::count_lost_vectors(const std::vector<std::string>& replaced) {
-  if (replaced.empty()) return {};
-  const range_query range{
-      .start = replaced.front(), .end = replaced.back() + '\0', .keys_only = true, .at = {}, .vectors = true};
-  return each_page(range, [&](const query_result& page) -> result<void> {
-    for (std::size_t i = 0; i < page.vectors.size(); ++i)
-      if (page.vectors[i].from_client && std::ranges::binary_search(replaced, page.items[i].key) &&
-          stored_.lost_vectors++ == 0)
-        stored_.first_lost_vector = page.items[i].key;
-    return {};
-  });
 }
 
 result<void> prefix_sync::plan(const description& about) {
   counts_.created = records_.size();
   const auto key_field = about.key_field.value_or("");
   auto compared = each_page(all_with_prefix(given_.prefix, false), [&](const query_result& page) {
-    std::vector<std::string> replaced;
     for (std::size_t i = 0; i < page.items.size(); ++i)
-      if (compare_with(page.items[i], page.end_of(i) != nullptr, key_field))
-        replaced.push_back(page.items[i].key);
-    return count_lost_vectors(replaced);
+      compare_with(page.items[i], page.end_of(i) != nullptr, key_field);
+    return result<void>{};
   });
   return compared ? check_losses(about) : compared;
-}
-
-std::vector<std::string> prefix_sync::warnings() const {
-  if (stored_.lost_vectors == 0) return {};
-  return {"the sync drops the vectors that a client gave to " +
-          counted(stored_.lost_vectors, "changed value") + ", such as " +
-          in_quotes(stored_.first_lost_vector) +
-          "; write those vectors again, or change such values with a patch, which keeps them"};
 }
 
 /// The prefix "shop" includes the keys of "shop-orders/". Returns the name of a collection within the prefix

@@ -62,8 +62,6 @@ public:
   /// As planned, until delete_absent() has succeeded.
   const sync_counts& counts() const { return counts_; }
   std::uint64_t deleted_so_far() const { return deleted_; }
-  /// After plan(), this says what else the sync takes away.
-  std::vector<std::string> warnings() const;
 
 private:
   /// Hashes. If two keys have the same one, the worst result is a key that is not deleted.
@@ -81,9 +79,7 @@ private:
   record* find_equal(const record& wanted);
   using page_visitor = std::function<result<void>(const query_result&)>;
   result<void> each_page(range_query range, const page_visitor& use) const;
-  /// Returns whether the value will be replaced.
-  bool compare_with(const key_value& stored, bool expires, std::string_view key_field);
-  result<void> count_lost_vectors(const std::vector<std::string>& replaced);
+  void compare_with(const key_value& stored, bool expires, std::string_view key_field);
   result<std::string> emptied_collection();
   result<void> check_losses(const description& about);
   error needs_max_deletes(const std::string& why, std::uint64_t count) const;
@@ -104,8 +100,6 @@ private:
     std::uint64_t objects = 0;
     std::uint64_t emptied = 0; ///< These objects would lose all their fields but the key.
     std::string first_emptied;
-    std::uint64_t lost_vectors = 0; ///< So many replaced values have a client's vector.
-    std::string first_lost_vector;
   } stored_;
   std::uint64_t deleted_ = 0;
 };

@@ -164,7 +164,9 @@ result<void> read_rules(json_node& list, std::vector<query_rule>& into) {
 result<collection_change> read_collection(json_node& body, const std::string& name) {
   if (const auto known = members(body, collection_members, "the body"); !known) return known.error();
   collection_change change{name, collection_settings{name + "/"}};
+  change.kept = all_settings;
   for (std::size_t i = 0; i < body.names.size(); ++i) {
+    change.kept &= ~setting_named(body.names[i]);
     if (auto read = read_collection_setting(body.children[i], body.names[i], *change.settings); !read)
       return read.error();
   }

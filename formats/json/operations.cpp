@@ -27,8 +27,8 @@ result<put_embedding_operation> read_embedding(const json_node* vector, const js
   return put_embedding_operation{std::move(key), {}, {}, embedding_outcome::embedded, *std::move(all)};
 }
 
-bool says_keep(const json_node* vector) {
-  return vector && vector->tag == kind::string && vector->text == "keep";
+bool is_word(const json_node* node, std::string_view word) {
+  return node && node->tag == kind::string && node->text == word;
 }
 
 /// Appends an operation that was read, or returns why it could not be.
@@ -320,12 +320,16 @@ result<void> read_put(json_node& node, const std::string& where, const json_opti
   }
   auto end = end_in_body(ttl, lease, where);
   if (!end) return end.error();
-  into.emplace_back(put_operation{
-      .key = *key, .value = blob{value->text}, .type = type, .end = *end, .keep_vector = says_keep(vector)});
-  const bool is_new = vector && !says_keep(vector);
+  into.emplace_back(put_operation{.key = *key,
+                                  .value = blob{value->text},
+                                  .type = type,
+                                  .end = *end,
+                                  .keep_vector = is_word(vector, "keep"),
+                                  .drop_vector = is_word(vector, "drop")});
+  const bool is_new = vector && !is_word(vector, "keep") && !is_word(vector, "drop");
   if (!is_new && !further) return {};
   if (is_new && vector->tag != kind::vector)
-    return wrong(where, "\"vector\" must be an array of numbers, {\"base64\": ...} or \"keep\"");
+    return wrong(where, "\"vector\" must be an array of numbers, {\"base64\": ...}, \"keep\" or \"drop\"");
   return append(read_embedding(vector, further, std::move(*key), where), into);
 }
 

@@ -118,7 +118,7 @@ inline constexpr auto scalars = std::to_array<parameter>({
      .limit = limits::sort_keys_max,
      .meaning = "The [order](#sorting) of the hits. The default is the best score first.",
      .details = "It has up to four fields: `price:desc,name`; `@revision:desc` puts the newest values first. "
-                "Semantic mode refuses it, and in hybrid mode it implies `relevant`.",
+                "If any value has all the words, only such values are sorted. Semantic mode refuses it.",
      .option = {"sort by up to four fields: price:desc,name; @revision:desc is newest first", "FIELDS"}},
     {.name = "limit",
      .reader = {kind::number, set_count<&r::limit>},
@@ -244,7 +244,7 @@ inline constexpr auto scalars = std::to_array<parameter>({
      .reader = {kind::boolean, set_flag<&r::relevant>},
      .schema = any_boolean,
      .meaning = "Only the [nearer values](../internals/ranking.md#limiting-what-is-found-by-meaning) are "
-                "found by meaning.",
+                "found by meaning. That is the default with `sort` or `facets`.",
      .details = "It applies in semantic and hybrid mode, also to the counts.",
      .option = {"in semantic and hybrid mode, return and count only close matches"}},
     {.name = "relevant_after_filter",
@@ -257,14 +257,15 @@ inline constexpr auto scalars = std::to_array<parameter>({
      .schema = R"({"type": "integer", "minimum": 0, "maximum": LIMIT})",
      .limit = limits::search_results_max,
      .meaning = "Partial matches are added if fewer values than this contain all the words.",
-     .details = "They have some of the words, and follow the others. The default is `limit`, but at least "
-                "10; with `sort` it is 10.",
+     .details = "They have some of the words, and follow the others. The default is 10; with `sort` it is 1.",
      .option = {"add partial matches if fewer than this many values have all words; 0: never"}},
     {.name = "optional_stop_words",
      .reader = {kind::boolean, set_flag<&r::optional_stop_words>},
      .schema = any_boolean,
-     .meaning = "A value that lacks only stop words of a plain query counts as containing all the words. The "
-                "last word is always needed, as in `vitamin a`."},
+     .meaning = "With `false`, a value needs the stop words of a plain query too, to count as containing all "
+                "the words.",
+     .details = "The default is true. The last word is always needed, as in `vitamin a`.",
+     .option = {"with =false, a value needs words such as \"the\" too, to have all words"}},
     {.name = "collation",
      .reader = {kind::string, set_words<&r::collation>},
      .schema = any_string,
@@ -274,7 +275,7 @@ inline constexpr auto scalars = std::to_array<parameter>({
     {.name = "passages",
      .reader = {kind::number, set_count<&r::passages>},
      .schema = R"({"type": "integer", "minimum": 0, "maximum": LIMIT})",
-     .limit = limits::passages_max,
+     .limit = limits::hit_passages_max,
      .meaning = "Each hit has so many of its [best passages](#passages).",
      .details = "It applies in semantic and hybrid mode.",
      .option = {"in semantic and hybrid mode, return this many of the best passages of each hit"}},

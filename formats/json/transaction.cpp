@@ -60,6 +60,9 @@ result<compare> read_compare(json_node& node, const std::string& where) {
   if (!value) return wrong(where, "\"value\" is missing");
   if (condition.target == compare_target::value) {
     condition.value = blob{value->text};
+    const bool orders = condition.op == compare_op::less || condition.op == compare_op::greater;
+    if (orders && value->type == media_type::json && is_json_number(value->text))
+      condition.target = compare_target::number;
     return condition;
   }
   const bool json = value->type == media_type::json;

@@ -48,21 +48,23 @@ private:
   struct text_state {
     passage_vectors made;
     std::size_t waiting = 0; ///< passages without a vector
+    std::size_t passages_max = 0;
     std::optional<error> problem;
 
-    bool is_open() const { return !problem && waiting > 0 && made.passages.size() < limits::passages_max; }
+    bool is_open() const { return !problem && waiting > 0 && made.passages.size() < passages_max; }
   };
 
   bool is_stored() const { return terms_.role == text_role::stored; }
 
   void queue_passages() {
     search::passage_limits limits{.size_max = options_.passage_bytes, .bytes_max = options_.passage_bytes};
-    if (terms_.role == text_role::query) limits.count_max = 1;
+    limits.count_max = terms_.role == text_role::query ? 1 : terms_.passages_max;
     auto& all = groups_.emplace_back();
     for (std::size_t i = 0; i < texts_.size(); ++i) {
       const auto parts =
           search::split_passages(texts_[i], limits, [](std::string_view t) { return t.size(); });
       states_[i].waiting = parts.size();
+      states_[i].passages_max = terms_.passages_max;
       if (parts.empty()) states_[i].problem = error{errc::invalid_argument, "the text has no words to embed"};
       for (const auto& part : parts)
         all.push_back({i, part});

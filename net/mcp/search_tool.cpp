@@ -56,8 +56,7 @@ std::string search_tool::body() const {
     out.add("limit", offset_ < end ? std::min(limit_, end - offset_) : limit_).add("offset", offset_);
     if (mode_ != "text") out.add("vectors", "wait");
     if (tries_hybrid_) out.add("text_fallback", true);
-    if (has_query_ && mode_ != "semantic")
-      out.add("fill", needs_all_words ? 0 : limit_).add("optional_stop_words", true);
+    if (has_query_ && mode_ != "semantic") out.add("fill", needs_all_words ? 0 : limit_);
     if (mode_ != "text" && stage_ != stage::nearest)
       out.add("min_similarity", json_raw{needs_all_words ? unreachable_similarity : R"("auto")"});
     const auto copy = [&](const std::string& name) {
@@ -136,12 +135,8 @@ result<std::string> search_tool::output(std::string_view answer, std::string_vie
   const auto mode = json_member(answer, "text_fallback").empty() ? mode_ : "text";
   auto warnings = warnings_in(answer);
   if (!fallback_.empty()) warnings.insert(warnings.begin(), fallback_);
-  if (total == 0 && std::ranges::any_of(warnings, is_mistake_in_filter)) {
-    std::string text = "nothing was found";
-    for (const auto& one : warnings)
-      text += "; " + one;
-    return error{errc::invalid_argument, text.append(filter_advice)};
-  }
+  if (total == 0 && std::ranges::any_of(warnings, is_mistake_in_filter))
+    warnings.emplace_back(filter_advice.substr(1));
   if (stage_ == stage::nearest && total > 0)
     warnings.emplace_back("no value has the words or a similar meaning; the hits are merely the nearest");
   else if (stage_ == stage::similar && matches_.empty() && total > 0)

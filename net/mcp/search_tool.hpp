@@ -41,8 +41,8 @@ private:
   /// more than `limit_` leaves room for. Returns an empty string if there are none.
   std::string similar_hits(std::string_view answer) const;
   /// Returns the tool's output for an answer: the hits that fit on a page, total, facets, warnings and the
-  /// next offset. `similar` is a JSON array of hits to list apart, or empty. Returns an error if nothing was
-  /// found and the filter has a mistake, or if the facets are too large.
+  /// next offset. `similar` is a JSON array of hits to list apart, or empty. Returns an error if the facets
+  /// are too large.
   result<std::string> output(std::string_view answer, std::string_view similar = {}) const;
 
   tool_arguments arguments_;

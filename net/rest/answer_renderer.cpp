@@ -43,12 +43,13 @@ http_response render_not_applied(const command_result& result) {
   default: break;
   }
   if (const auto why = explain_refusal(result.code)) {
+    const auto text = refusal_text(result);
     switch (why->what) {
-    case refusal_explanation::kind::invalid: return problem(problems::bad_body, why->text);
+    case refusal_explanation::kind::invalid: return problem(problems::bad_body, text);
     case refusal_explanation::kind::future:
-    case refusal_explanation::kind::conflict: return problem(problems::not_possible, why->text);
-    case refusal_explanation::kind::too_large: return problem(problems::too_large, why->text);
-    case refusal_explanation::kind::compacted: return problem(problems::compacted, why->text);
+    case refusal_explanation::kind::conflict: return problem(problems::not_possible, text);
+    case refusal_explanation::kind::too_large: return problem(problems::too_large, text);
+    case refusal_explanation::kind::compacted: return problem(problems::compacted, text);
     }
   }
   return problem(problems::internal, "the cluster did not understand the command; nothing was applied");

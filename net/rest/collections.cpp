@@ -48,26 +48,26 @@ parsed<http_call> change_call(route_request& request, collection_change change) 
   auto confirmed = read_flag(request.target, "drop_vectors");
   if (!confirmed) return std::move(confirmed).response();
   change.drop_vectors = *confirmed;
+  auto exposes = read_flag(request.target, "expose_keys");
+  if (!exposes) return std::move(exposes).response();
+  change.expose_keys = *exposes;
   return write_call(request, std::move(change), collection_change_answer{});
 }
 
 parsed<http_call> put_collection(route_request& request) {
   auto name = collection_name_in(request);
   if (!name) return std::move(name).response();
-  auto body = read_body(request, {"drop_vectors"});
+  auto body = read_body(request, {"drop_vectors", "expose_keys"});
   if (!body) return std::move(body).response();
   auto change = read_collection(*body, *name);
   if (!change) return problem(problems::bad_body, change.error().detail);
-  const auto prefix =
-      static_cast<std::size_t>(std::ranges::find(body->names, "prefix") - body->names.begin());
-  change->omits_prefix = prefix == body->names.size() || body->children[prefix].tag == json_node::kind::null;
   return change_call(request, *std::move(change));
 }
 
 parsed<http_call> delete_collection(route_request& request) {
   auto name = collection_name_in(request);
   if (!name) return std::move(name).response();
-  if (auto valid = check_parameters(request.target, {"drop_vectors"}); !valid)
+  if (auto valid = check_parameters(request.target, {"drop_vectors", "expose_keys"}); !valid)
     return std::move(valid).response();
   return change_call(request, {*name, std::nullopt});
 }

@@ -72,6 +72,11 @@ parsed<void> read_import_parameter(const std::string& name, const std::string& v
   if (name == "delimiter") return take_option(importer::parse_delimiter(value), reading.delimiter);
   if (name == "type") return take_option(importer::parse_type_option(value), reading.types.emplace_back());
   if (name == "point") return take_option(importer::parse_point_option(value), reading.points.emplace_back());
+  if (name == "vector") {
+    if (value != "keep" && value != "drop")
+      return problem(problems::bad_parameter, "vector must be keep or drop");
+    reading.vector = value == "keep" ? importer::former_vector::keep : importer::former_vector::drop;
+  }
   if (name == "member") reading.member = value;
   if (name == "prefix") reading.prefix = value;
   if (name == "encoding") reading.encoding = value;
@@ -114,7 +119,7 @@ parsed<void> read_import_parameters(const http_target& target, import_call& call
   if (auto valid =
           check_parameters(once, {"prefix", "collection", "dry_run", "format", "encoding", "key_field",
                                   "row_numbers", "delimiter", "header_line", "columns", "records", "sheet",
-                                  "extension", "header_rows", "member", "sync", "max_deletes"});
+                                  "extension", "header_rows", "member", "sync", "max_deletes", "vector"});
       !valid)
     return valid;
   auto dry_run = read_flag(target, "dry_run");

@@ -212,6 +212,7 @@ private:
       const auto wanted = sync_ ? sync_->must_write(item) : result<bool>{true};
       if (!wanted) return refused(wanted.error());
       if (!*wanted) continue;
+      importer::choose_vector(item.operations, call_.reading.vector);
       if (auto added = writer.add(std::move(item.operations)); !added) return added;
     }
     if (auto flushed = writer.flush(); !flushed || !sync_) return flushed;
@@ -221,7 +222,8 @@ private:
 
   http_response summary(const importer::source& from, const importer::checked_input& checked,
                         const import_writer& writer) {
-    const auto losses = sync_ ? sync_->warnings() : replacement_warnings(from.about(), writer.replaced());
+    const auto losses =
+        sync_ ? std::vector<std::string>{} : replacement_warnings(from.about(), writer.replaced());
     warnings_.insert(warnings_.begin(), losses.begin(), losses.end());
     for (auto& warning : warnings_)
       warning = as_parameters(warning).text;

@@ -161,9 +161,9 @@ parsed<http_call> put_key(route_request& request) {
   auto previous = read_flag(request.target, "previous");
   if (!previous) return std::move(previous).response();
   const auto vector = request.target.parameter("vector");
-  if (vector && *vector != "keep")
+  if (vector && *vector != "keep" && *vector != "drop")
     return problem(problems::bad_parameter,
-                   "vector must be keep, or omitted; /v1/bulk and /v1/txn take new vectors");
+                   "vector must be keep or drop; /v1/bulk and /v1/txn take new vectors");
   if (auto valid = check_body_headers(http); !valid) return std::move(valid).response();
   auto given = read_conditions(http);
   if (!given) return std::move(given).response();
@@ -173,10 +173,10 @@ parsed<http_call> put_key(route_request& request) {
   auto value = value_in_body(http.content_type, http.body, request.options.json_depth_max);
   if (!value) return std::move(value).response();
 
-  auto write = make_conditional(
-      *key,
-      put_operation{*key, std::move(value->bytes), value->type, *end, *previous, false, vector.has_value()},
-      given->get());
+  auto write = make_conditional(*key,
+                                put_operation{*key, std::move(value->bytes), value->type, *end, *previous,
+                                              false, vector == "keep", vector == "drop"},
+                                given->get());
   return write_call(request, std::move(write.what),
                     put_answer{*std::move(key), write.outcome, *previous, *end});
 }

@@ -91,9 +91,7 @@ parsed<http_call> write_call(route_request& request, decltype(command::body)&& w
   }
   const auto* write = std::get_if<transaction>(&proposed.body);
   const auto checks = write && has_client_vectors(*write) ? checked_vectors::all : checked_vectors::none;
-  const auto* change = std::get_if<collection_change>(&proposed.body);
-  return http_call{write_request{std::move(*encoded), *embed, warnings_for(request, proposed), checks,
-                                 change && change->omits_prefix},
+  return http_call{write_request{std::move(*encoded), *embed, warnings_for(request, proposed), checks},
                    request.options.timeout_ms, std::move(renderer)};
 }
 

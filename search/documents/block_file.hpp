@@ -51,6 +51,11 @@ public:
     static_assert(std::is_trivially_copyable_v<T> && (std::is_arithmetic_v<T> || std::is_enum_v<T>));
     bytes(&v, sizeof v);
   }
+  /// Writes a number below 65,536 as one byte, or from 255 on as that byte and two more.
+  void small_count(std::size_t count) {
+    value(static_cast<std::uint8_t>(std::min<std::size_t>(count, UINT8_MAX)));
+    if (count >= UINT8_MAX) value(static_cast<std::uint16_t>(count));
+  }
   bool failed() const { return !state_.has_value(); }
   result<void> finish();
 
@@ -86,6 +91,10 @@ public:
     T v{};
     bytes(&v, sizeof v);
     return v;
+  }
+  std::uint32_t small_count() {
+    const auto first = value<std::uint8_t>();
+    return first < UINT8_MAX ? first : value<std::uint16_t>();
   }
   bool failed() const { return !state_.has_value(); }
   /// Upper bound of the bytes of payload that follow, to check counts in the file against.

@@ -4,92 +4,141 @@
 #include "search/documents/canonical_text.hpp"
 #include "search/documents/json_scanner.hpp"
 
-#include <absl/container/btree_set.h>
+#include <absl/container/btree_map.h>
+#include <absl/container/flat_hash_set.h>
 
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <set>
 
 namespace troupe::search {
 
 namespace {
 
-/// Collects the scalars of a JSON document, up to the limits per document.
+/// Returns the string in NFC if that is short enough for a keyword.
+std::optional<std::string> keyword_of(std::string_view text) {
+  if (text.size() > nfc_shrinkage_max * keyword_bytes_max) return std::nullopt;
+  auto keyword = to_nfc(text);
+  if (keyword.size() > keyword_bytes_max) return std::nullopt;
+  return keyword;
+}
+
+/// Collects the scalars of a JSON document.
 class collector : public json_listener {
 public:
   collector(extracted& out, std::span<const std::string> with_codes) : out_(out), with_codes_(with_codes) {}
 
   void on_string(std::string_view path, std::string_view value) override {
-    if (!admits(path)) return;
-    if (!value.empty() && has_room(out_.texts))
-      out_.texts.push_back({std::string{path}, std::string{value}, false, has_codes(path)});
-    if (value.size() <= nfc_shrinkage_max * keyword_bytes_max)
-      if (auto keyword = to_nfc(value); keyword.size() <= keyword_bytes_max)
-        return add({std::string{path}, field_fact::type::keyword, 0, std::move(keyword)});
-    add({std::string{path}, field_fact::type::long_string, 0, {}});
+    if (!admits(path, field_fact::type::keyword, value)) return;
+    if (!value.empty()) out_.texts.push_back({field_, std::string{value}, false, has_codes(path)});
+    if (auto keyword = keyword_of(value))
+      return add({field_, field_fact::type::keyword, 0, *std::move(keyword)});
+    add({field_, field_fact::type::long_string, 0, {}});
   }
+
   void on_number(std::string_view path, json_number value) override {
-    if (!admits(path)) return;
-    add({std::string{path}, field_fact::type::number, value, {}});
+    if (!admits(path, field_fact::type::number, value.nearest, value.beyond)) return;
+    add({field_, field_fact::type::number, value, {}});
     if (value < 0 || value.nearest != std::trunc(value.nearest)) return;
     // Numbers beyond 64 bits have lost digits.
-    if (value.nearest <= (has_codes(path) ? 0x1p64 : number_word_max) && has_room(out_.texts))
-      out_.texts.push_back({std::string{path}, to_text(value), true});
+    if (value.nearest <= (has_codes(path) ? 0x1p64 : number_word_max))
+      out_.texts.push_back({field_, to_text(value), true});
   }
+
   void on_boolean(std::string_view path, bool value) override {
-    if (admits(path)) add({std::string{path}, field_fact::type::boolean, value ? 1.0 : 0.0, {}});
+    if (admits(path, field_fact::type::boolean, value))
+      add({field_, field_fact::type::boolean, value ? 1.0 : 0.0, {}});
   }
-  void on_omitted() override { out_.is_partial = true; }
 
 private:
-  bool has_codes(std::string_view path) const { return std::ranges::count(with_codes_, path) > 0; }
-  bool has_room(const auto& in, std::size_t most = parts_per_document_max) {
-    if (in.size() >= most) on_omitted();
-    return in.size() < most;
-  }
+  /// After so many scalars, names are shared and repetitions are left out. That bounds what a value costs by
+  /// a small multiple of its size.
+  static constexpr std::size_t plain_scalars_max = 65'536;
 
-  /// Whether values of this field are indexed.
-  bool admits(std::string_view path) {
-    is_new_ = false;
-    if (path == last_ && !fields_.empty()) return true;
-    if (!fields_.contains(path)) {
-      if (!has_room(fields_, fields_per_document_max)) return false;
-      fields_.emplace(path);
-      is_new_ = true;
+  bool has_codes(std::string_view path) const { return std::ranges::count(with_codes_, path) > 0; }
+
+  /// Returns whether the scalar is to be collected, and then sets `field_`.
+  bool admits(std::string_view path, const auto&... scalar) {
+    if (++scalars_ <= plain_scalars_max) {
+      if (field_ != path) field_ = path;
+      return true;
     }
-    last_ = path;
+    const auto identity = std::tie(path, scalar...);
+    if (!seen_.insert(absl::Hash<decltype(identity)>{}(identity)).second) return false;
+    if (field_ == path) return true;
+    if (const auto known = names_.find(path); known != names_.end()) {
+      field_ = known->second;
+    } else {
+      field_ = path;
+      names_.emplace(field_.view(), field_);
+    }
     return true;
   }
 
   void add(field_fact fact) {
     // A bare string or number has no field name by which a filter could refer to it.
-    if (!fact.field.empty() && (is_new_ || has_room(out_.facts))) out_.facts.push_back(std::move(fact));
+    if (!fact.field.empty()) out_.facts.push_back(std::move(fact));
   }
 
   extracted& out_;
   std::span<const std::string> with_codes_;
-  absl::btree_set<std::string, std::less<>> fields_;
-  std::string last_;
-  bool is_new_ = false; ///< whether last_ was admitted for this value
+  field_path field_; ///< of the last scalar
+  std::size_t scalars_ = 0;
+  absl::flat_hash_set<std::size_t> seen_; ///< hashes of scalars with their fields
+  absl::btree_map<std::string_view, field_path> names_;
+};
+
+class long_string_collector : public json_listener {
+public:
+  explicit long_string_collector(std::string_view field) : field_(field) {}
+
+  void on_string(std::string_view path, std::string_view value) override {
+    if (path == field_ && !keyword_of(value)) found.insert(to_nfc(value));
+  }
+
+  std::set<std::string> found;
+
+private:
+  std::string_view field_;
 };
 
 } // namespace
+
+bool begins_like_record(std::string_view value) {
+  const auto text = without_utf8_mark(value);
+  const auto first = text.find_first_not_of("[ \t\r\n");
+  return first != std::string_view::npos && text[first] == '{';
+}
+
+bool is_untyped_record(const document& d) {
+  json_listener nobody;
+  return d.type != media_type::json && d.may_be_json && begins_like_record(d.value) && is_utf8(d.value) &&
+         scan_json(d.value, nobody);
+}
 
 extracted extract(const document& d) {
   return extract_with_codes(d, {});
 }
 
 extracted extract_with_codes(const document& d, std::span<const std::string> fields) {
-  extracted out;
-  if (d.type == media_type::bytes) return out;
-  if (!is_utf8(d.value)) return {{}, {}, true};
-  if (d.type == media_type::text) {
-    if (!d.value.empty()) out.texts.push_back({"", std::string{d.value}});
-    return out;
+  const bool is_typed = d.type == media_type::json;
+  const bool may_be_json = is_typed || (d.may_be_json && begins_like_record(d.value));
+  if (d.type == media_type::bytes && !may_be_json) return {};
+  if (!is_utf8(d.value)) return {{}, {}, d.type != media_type::bytes};
+  if (may_be_json) {
+    extracted out;
+    collector listener{out, fields};
+    if (scan_json(d.value, listener)) return out;
   }
-  collector listener{out, fields};
-  if (!scan_json(d.value, {json_depth_max, field_bytes_max}, listener)) return {{}, {}, true};
-  return out;
+  if (d.type != media_type::text || d.value.empty()) return {{}, {}, is_typed};
+  return {{{"", std::string{d.value}}}, {}};
+}
+
+std::vector<std::string> long_strings_in(std::string_view json, std::string_view field) {
+  long_string_collector listener{field};
+  if (!scan_json(json, listener)) return {};
+  return {listener.found.begin(), listener.found.end()};
 }
 
 std::string embeddable_text(const document& d) {

@@ -4,6 +4,8 @@
 
 #include "base/json_number.hpp"
 #include "command/transaction.hpp"
+#include "search/documents/field_path.hpp"
+#include "search/documents/json_scanner.hpp"
 
 #include <cstdint>
 #include <span>
@@ -23,14 +25,15 @@ struct document {
   std::string_view value;
   media_type type = media_type::bytes;
   revision_t mod_revision;
-  blob owner = {}; ///< of `value`, if that was loaded for this document
+  blob owner = {};         ///< of `value`, if that was loaded for this document
+  bool may_be_json = true; ///< whether text and bytes are read as JSON where they hold a record
 };
 
 /// One searchable text. A text value has one, with an empty field name. A JSON value has one for each string
 /// in it; the field is the path of member names joined with dots ("author.name"), and array elements share
 /// the field of the array.
 struct text_part {
-  std::string field;
+  field_path field;
   std::string text;
   bool is_number = false; ///< a JSON number, which is searched for like a word but has no meaning to a model
   bool has_codes = false; ///< its grouped digits are one word too (search/words/digit_groups.hpp)
@@ -40,10 +43,10 @@ struct text_part {
 inline constexpr double number_word_max = 999'999;
 
 /// One value of a JSON field as filters and facets see it: a number, a boolean or a short string (keyword).
-/// Of a longer string only its presence is known.
+/// Of a longer string it tells only that there is one; see long_strings_in().
 struct field_fact {
   enum class type : std::uint8_t { number, boolean, keyword, long_string };
-  std::string field;
+  field_path field;
   type tag = type::keyword;
   json_number number;  ///< of a number; 0 or 1 of a boolean
   std::string keyword; ///< of a keyword: the whole string in NFC, at most keyword_bytes_max bytes
@@ -53,30 +56,30 @@ struct field_fact {
 
 /// Longer strings are searchable text but no keywords.
 inline constexpr std::size_t keyword_bytes_max = 256;
-/// Different fields of one value that are indexed, in the order of the value.
-inline constexpr std::size_t fields_per_document_max = 1'000;
-/// Values inside more arrays and objects than this are not indexed.
-inline constexpr std::size_t json_depth_max = 64;
-/// Fields with a longer name are not indexed.
-inline constexpr std::size_t field_bytes_max = 256;
-/// Texts of one value that are indexed, and likewise facts: a bound on the memory that a hostile array can
-/// cost. Beyond it only the first fact of each further field is kept, so that it is known who has the field.
-inline constexpr std::size_t parts_per_document_max = 65'536;
-
 struct extracted {
-  std::vector<text_part> texts; ///< in the order of the value
+  /// In the order of the value. Of a very long array, both lists may leave out repetitions.
+  std::vector<text_part> texts;
   std::vector<field_fact> facts;
-  bool is_partial = false; ///< something is beyond the limits, or cannot be read
+  bool is_partial = false; ///< the value is malformed, so a filter may be wrong about it
 };
 
-/// What the text index takes from a value. Empty for bytes, for text that is not UTF-8 and for malformed
-/// JSON, which gateways refuse but CAF clients can store. A pure function.
+/// Returns whether text or bytes may be a record: they begin as a JSON object does, or an array of objects.
+bool begins_like_record(std::string_view value);
+/// Returns whether extract() reads a value of another type as JSON, because it is a valid record.
+bool is_untyped_record(const document& d);
+
+/// What the text index takes from a value: all of it. Empty for other bytes than a record, for text that is
+/// not UTF-8 and for malformed JSON, which gateways refuse but CAF clients can store. A pure function.
 extracted extract(const document& d);
 /// The same where these fields may have codes, such as article numbers: all their whole numbers are words.
 extracted extract_with_codes(const document& d, std::span<const std::string> fields);
 
-/// The text that is embedded: a text value itself, or the strings of a JSON value in order, joined by ". ".
-/// Empty where extract() is.
+/// Returns the different strings of more than keyword_bytes_max bytes that a JSON value has in a field, in
+/// NFC and in ascending order.
+std::vector<std::string> long_strings_in(std::string_view json, std::string_view field);
+
+/// The text that is embedded: a text value itself, even a record, or else the strings that extract() finds,
+/// in order, joined by ". ".
 std::string embeddable_text(const document& d);
 
 } // namespace troupe::search

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "command/limits.hpp"
 #include "command/transaction.hpp"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ namespace troupe::search {
 /// value that is too long, without its words, if it has a vector.
 struct index_scope {
   std::vector<std::string> prefixes; ///< keys that begin with one of these; empty: all keys
-  std::size_t value_bytes_max = std::size_t{1024} * 1024; ///< longer values are not indexed
+  std::size_t value_bytes_max = limits::command_bytes_max; ///< longer values are not indexed
   bool text_values = true;
   bool json_values = true;
   /// The key whose value holds the synonyms (search/words/synonyms.hpp), and is not searched itself. Empty if

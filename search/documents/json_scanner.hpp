@@ -18,24 +18,26 @@ public:
   virtual ~json_listener() = default;
   /// `path`: member names from the outermost to the innermost, joined with dots. Elements of an array have
   /// the path of the array.
-  virtual void on_string(std::string_view path, std::string_view value) = 0;
-  virtual void on_number(std::string_view path, json_number value) = 0;
-  virtual void on_boolean(std::string_view path, bool value) = 0;
-  /// In place of a scalar that is beyond the limits.
-  virtual void on_omitted() {}
+  virtual void on_string(std::string_view /*path*/, std::string_view /*value*/) {}
+  virtual void on_number(std::string_view /*path*/, json_number /*value*/) {}
+  virtual void on_boolean(std::string_view /*path*/, bool /*value*/) {}
 };
 
-struct json_limits {
-  std::size_t depth_max = 64;       ///< scalars inside more arrays and objects than this are not reported
-  std::size_t path_bytes_max = 256; ///< nor are scalars with a longer path
-};
-
+/// The longest path by which a field can be named. A member whose path would be longer is reported as the
+/// member "…" of the innermost object that has such a path.
+inline constexpr std::size_t field_bytes_max = 256;
 /// Deeper nesting is refused, because the parser uses stack for each level.
-inline constexpr std::size_t json_nesting_max = 1'024;
+inline constexpr std::size_t json_depth_max = 1'024;
 
-/// Reports the scalars of a JSON text to the listener. False if the text is not one JSON value, or nested
-/// deeper than json_nesting_max; the caller then drops what was reported. Numbers that a double cannot hold
-/// are not reported. Precondition: the text is UTF-8.
-bool scan_json(std::string_view text, const json_limits& limits, json_listener& listener);
+/// Some editors begin a file with a byte order mark, which is no part of its JSON.
+constexpr std::string_view without_utf8_mark(std::string_view text) {
+  constexpr std::string_view mark = "\xEF\xBB\xBF";
+  return text.substr(text.starts_with(mark) ? mark.size() : 0);
+}
+
+/// Reports all scalars of a JSON text to the listener; a number that no double can hold, as a string. False
+/// if the text is not one JSON value, or nested deeper than json_depth_max; the caller then drops what was
+/// reported. Precondition: the text is UTF-8.
+bool scan_json(std::string_view text, json_listener& listener);
 
 } // namespace troupe::search

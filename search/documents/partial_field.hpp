@@ -4,9 +4,8 @@
 
 namespace troupe::search {
 
-/// The name of an internal field. A document has a boolean in it if a part of its value is beyond the limits
-/// of extract(), or if the value is malformed, so that a filter may be wrong about it. The name is not UTF-8,
-/// so no value can have it.
+/// The name of an internal field. A document has a boolean in it if its value is malformed, so that a filter
+/// may be wrong about it. The name is not UTF-8, so no value can have it.
 inline constexpr std::string_view partial_field = "\xFF\xFF";
 
 } // namespace troupe::search

@@ -1,5 +1,6 @@
 #include "search/documents/points.hpp"
 
+#include "base/ascii.hpp"
 #include "base/json_cursor.hpp"
 
 #include <algorithm>
@@ -13,6 +14,19 @@ std::optional<double> degrees_in(std::string_view json) {
   if (json.size() > 2 && json.front() == '"') json = json.substr(1, json.size() - 2);
   const auto number = is_json_number(json) ? parse_json_number(json) : std::nullopt;
   return number ? std::optional{number->nearest} : std::nullopt;
+}
+
+std::optional<grid_point> point_of(std::optional<double> lat, std::optional<double> lng) {
+  if (!lat || !lng || std::abs(*lat) > 90 || std::abs(*lng) > 180) return std::nullopt;
+  return grid_point::of_degrees(*lat, *lng);
+}
+
+/// Reads "48.1,11.5", with the latitude first, as maps and the parameter `near` write it.
+std::optional<grid_point> point_in_text(std::string_view text) {
+  const auto comma = text.find(',');
+  if (comma == std::string_view::npos) return std::nullopt;
+  return point_of(degrees_in(ascii::trimmed(text.substr(0, comma))),
+                  degrees_in(ascii::trimmed(text.substr(comma + 1))));
 }
 
 /// {"lat","lng"} or a GeoJSON point. Precondition: `json` is an object.
@@ -35,8 +49,7 @@ std::optional<grid_point> point_in(std::string_view json) {
     return true;
   });
   if (is_point && position.size() >= 2) std::tie(lng, lat) = std::pair{position[0], position[1]};
-  if (!lat || !lng || std::abs(*lat) > 90 || std::abs(*lng) > 180) return std::nullopt;
-  return grid_point::of_degrees(*lat, *lng);
+  return point_of(lat, lng);
 }
 
 class point_collector {
@@ -60,7 +73,9 @@ public:
       });
       if (!members.empty()) add(point_in('{' + members.substr(1) + '}'));
     } else if (const auto value = in_.value(); is_there && value != "null") {
-      add(value.starts_with('{') ? point_in(value) : std::nullopt);
+      add(value.starts_with('{')   ? point_in(value)
+          : value.starts_with('"') ? point_in_text(unescaped(value))
+                                   : std::nullopt);
     }
   }
 
@@ -76,8 +91,8 @@ private:
   }
 
   void add(std::optional<grid_point> point) {
-    if (++added_ > parts_per_document_max) return;
-    facts_.push_back({points_field(field_),
+    if (!point && std::exchange(has_invalid_, true)) return;
+    facts_.push_back({name_,
                       point ? field_fact::type::number : field_fact::type::boolean,
                       point ? point->as_fact() : 1.0,
                       {}});
@@ -87,14 +102,15 @@ private:
   const std::string& field_;
   std::vector<field_fact>& facts_;
   std::string path_; ///< with a dot after each name
-  std::size_t added_ = 0;
+  const field_path name_ = points_field(field_);
+  bool has_invalid_ = false;
 };
 
 } // namespace
 
 void add_points(std::string_view json, std::span<const std::string> fields, std::vector<field_fact>& facts) {
   for (const auto& field : fields)
-    point_collector{json, field, facts}.read(json_depth_max);
+    point_collector{without_utf8_mark(json), field, facts}.read(json_depth_max);
 }
 
 } // namespace troupe::search

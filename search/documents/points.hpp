@@ -48,9 +48,8 @@ inline std::string points_field(std::string_view field) {
 }
 
 /// Appends the facts of points_field() for each of these fields of a JSON value. A point is an object with
-/// degrees in "lat" or "latitude" and in "lng", "lon" or "longitude", or a GeoJSON point; a field may have an
-/// array of them. Nulls are skipped, and so is all that follows the first parts_per_document_max facts of a
-/// field.
+/// degrees in "lat" or "latitude" and in "lng", "lon" or "longitude", a GeoJSON point, or a string "LAT,LNG";
+/// a field may have an array of them. Nulls are skipped.
 void add_points(std::string_view json, std::span<const std::string> fields, std::vector<field_fact>& facts);
 
 } // namespace troupe::search

@@ -70,8 +70,10 @@ private:
 } // namespace
 
 void select_members(search_hit& hit, std::span<const std::string> paths) {
-  if (paths.empty() || hit.type != media_type::json) return;
-  if (auto some = member_copier{hit.value.loaded().view(), paths}.run()) hit.value = blob{*some};
+  if (paths.empty()) return;
+  const auto value = hit.value.loaded();
+  if (hit.type != media_type::json && !is_untyped_record({hit.key, value.view(), hit.type, {}})) return;
+  if (auto some = member_copier{without_utf8_mark(value.view()), paths}.run()) hit.value = blob{*some};
 }
 
 } // namespace troupe::search

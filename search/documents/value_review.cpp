@@ -4,9 +4,6 @@
 #include "command/key_ranges.hpp"
 #include "search/documents/document.hpp"
 #include "search/documents/encodings.hpp"
-#include "search/documents/json_scanner.hpp"
-
-#include <absl/container/flat_hash_set.h>
 
 #include <algorithm>
 #include <numeric>
@@ -18,58 +15,7 @@ namespace {
 
 using review = std::optional<value_warning>;
 
-struct json_counts {
-  std::size_t fields = 0;
-  std::size_t scalars = 0; ///< strings, numbers and booleans
-};
-
-/// Counts scalars and different fields as extract() does, the fields up to `fields_max`.
-class json_counter : public json_listener {
-public:
-  explicit json_counter(std::size_t fields_max) : fields_max_(fields_max) {}
-
-  void on_string(std::string_view path, std::string_view) override { add(path); }
-  void on_number(std::string_view path, json_number) override { add(path); }
-  void on_boolean(std::string_view path, bool) override { add(path); }
-
-  /// Both counts are 0 if the text is not JSON.
-  json_counts count(std::string_view json) {
-    if (!scan_json(json, {json_depth_max, field_bytes_max}, *this)) return {};
-    return {fields_.size(), scalars_};
-  }
-
-private:
-  void add(std::string_view path) {
-    ++scalars_;
-    if (fields_.size() < fields_max_) fields_.emplace(path);
-  }
-
-  std::size_t fields_max_;
-  std::size_t scalars_ = 0;
-  absl::flat_hash_set<std::string> fields_;
-};
-
-bool may_have_too_many_fields(std::string_view json) {
-  constexpr std::size_t member_bytes_min = 5; // "":0,
-  return json.size() > member_bytes_min * fields_per_document_max &&
-         std::cmp_greater_equal(std::ranges::count(json, ':'), fields_per_document_max);
-}
-
-bool may_have_too_many_scalars(std::string_view json) {
-  constexpr std::size_t element_bytes_min = 2; // 0,
-  return json.size() > element_bytes_min * parts_per_document_max &&
-         std::cmp_greater_equal(std::ranges::count(json, ','), parts_per_document_max);
-}
-
-/// Whether the text is an object, or an array of objects, with something to filter by.
-bool is_json_record(std::string_view text) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  const auto opening = [](char c) { return c == '[' || c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
-  const auto first = std::ranges::find_if_not(text, opening);
-  return first != text.end() && *first == '{' && json_counter{1}.count(text).fields > 0;
-}
-
-/// Whether a Content-Type that is stored as bytes names a textual format, like application/ld+json.
+/// Whether a Content-Type that is stored as bytes names a textual format, like application/xml.
 bool names_textual_format(std::string_view content_type) {
   if (content_type.empty() || content_type == "application/octet-stream") return false;
   std::string name{content_type.substr(0, content_type.find(';'))};
@@ -104,27 +50,11 @@ review review_bytes(const index_scope& scope, const put_operation& put, const va
   if (!names_textual_format(source.content_type) || value.empty() || !is_utf8(value) ||
       value.find('\0') != std::string_view::npos)
     return std::nullopt;
-  const bool is_json = is_json_record(value);
-  if (!scope.covers(put.key, is_json ? media_type::json : media_type::text, 0)) return std::nullopt;
+  if (!scope.covers(put.key, media_type::text, 0) || is_untyped_record({put.key, value, put.type, {}}))
+    return std::nullopt;
   return warning_about(put, warning_cause::media_type,
                        "is stored as bytes, which are not searched, because it was sent as " +
-                           quoted_key(source.content_type) + "; send it as " +
-                           (is_json ? "application/json" : "text/plain"));
-}
-
-review review_json(const put_operation& put) {
-  const auto value = put.value.view();
-  if (!may_have_too_many_fields(value) && !may_have_too_many_scalars(value)) return std::nullopt;
-  const auto counts = json_counter{fields_per_document_max + 1}.count(value);
-  if (counts.fields > fields_per_document_max)
-    return warning_about(put, warning_cause::fields,
-                         "has more than " + std::to_string(fields_per_document_max) +
-                             " fields, and the further ones are not searched; split it, or use arrays");
-  if (counts.scalars > parts_per_document_max)
-    return warning_about(put, warning_cause::fields,
-                         "has more than " + std::to_string(parts_per_document_max) +
-                             " strings, numbers and booleans, and a search may miss the last; split it");
-  return std::nullopt;
+                           quoted_key(source.content_type) + "; send it as text/plain");
 }
 
 /// Which branch of a nested transaction will run is not known here, so both count.
@@ -163,14 +93,7 @@ std::optional<value_warning> review_value(const index_scope& scope, const put_op
                                " bytes, and [search] value_bytes is " +
                                std::to_string(scope.value_bytes_max) + "; split it, or raise that setting");
   }
-  if (is_bytes) return review_bytes(scope, put, source);
-  if (!scope.covers(put.key, media_type::json, value.size())) return std::nullopt;
-  if (put.type == media_type::text && is_json_record(value))
-    return warning_about(
-        put, warning_cause::media_type,
-        "is JSON but is stored as text, so filters, sorting and facets do not see its fields; "
-        "send it as application/json (troupe put --json)");
-  return put.type == media_type::json ? review_json(put) : std::nullopt;
+  return is_bytes ? review_bytes(scope, put, source) : std::nullopt;
 }
 
 std::shared_ptr<const write_warnings> review_write(const transaction& write, const put_reviewer& review_put) {

@@ -19,9 +19,8 @@ struct value_warning {
   std::string text; ///< names the key and says what to do; printable ASCII
 };
 
-/// Returns the first warning that applies to the value, if any: it is not UTF-8, is too large, has the wrong
-/// media type, or has too many fields or scalars. It parses only text that begins like JSON, and JSON that
-/// has enough colons for too many fields, or enough commas for too many scalars.
+/// Returns the first warning that applies to the value, if any: it is not UTF-8, is larger than the scope
+/// allows, or is text that is stored as bytes.
 std::optional<value_warning> review_value(const index_scope& scope, const put_operation& put,
                                           const value_source& source);
 

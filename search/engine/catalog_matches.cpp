@@ -13,7 +13,7 @@ namespace troupe::search {
 
 namespace {
 
-/// The least of these keys whose value is only partly indexed.
+/// The least of these keys whose value is malformed.
 std::optional<std::string_view> first_partial(const search_context& c, const key_ranges& keys) {
   query_node marked;
   marked.tag = query_node::type::has_field;
@@ -49,7 +49,7 @@ std::string gap_in(const catalog& from, const key_ranges::range& keys, workspace
   const search_request nothing;
   for (const auto& one : select_parts(from, all))
     if (const auto key = first_partial({one.in->index->indexes(), nothing, nullptr, space}, one.keys))
-      return quoted_key(*key) + " is beyond the limits of the index, or is malformed";
+      return quoted_key(*key) + " is malformed";
   return {};
 }
 

@@ -5,7 +5,6 @@
 #include "search/engine/catalog_matches.hpp"
 #include "search/engine/catalog_selection.hpp"
 #include "search/engine/catalog_vectors.hpp"
-#include "search/engine/merged_counts.hpp"
 #include "search/engine/search_context.hpp"
 #include "search/engine/search_plan.hpp"
 #include "search/engine/unsearched_fields.hpp"
@@ -130,8 +129,11 @@ search_result search_in(const catalog& from, const search_request& request, cons
     const auto& chosen = choice.model == &from.cluster_model()
                              ? from.rest()
                              : std::ranges::find_if(from.parts(), has_model)->second;
-    return with_warning(chosen.index ? chosen.index->search(request, &none, space)
-                                     : merged_counts{request}.sum());
+    if (chosen.index) return with_warning(chosen.index->search(request, &none, space));
+    search_result nothing;
+    for (const auto& facet : request.facets)
+      nothing.facets.push_back({facet.field, {}});
+    return with_warning(std::move(nothing));
   }
   if (from.table().has_models() && request.mode != search_mode::text)
     hide_other_vectors(sources, *choice.model, from.cluster_model());

@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "command/facet_text.hpp"
+#include "search/documents/times.hpp"
 #include "search/engine/misspelt_comparisons.hpp"
 #include "search/engine/warnings.hpp"
 #include "search/words/query_parser.hpp"
@@ -10,6 +11,13 @@
 namespace troupe::search {
 
 namespace {
+
+/// A number such as 2024, 20240601 or 202406011200 is a year or a date, and 0 often stands for "never".
+bool is_unlikely_unix_time(double number) {
+  constexpr double microseconds_of_year = 365.25 * 86'400 * 1e6;
+  const auto year = 1970 + microseconds_of(number) / microseconds_of_year;
+  return year < 1980 || year > 2200;
+}
 
 constexpr std::size_t change_warnings_max = 8;
 
@@ -83,9 +91,7 @@ void change_check::add(const engine_indexes& index, const key_ranges* readable, 
     out_ = plan.error();
     return;
   }
-  search_result found;
-  found.warnings = filter_mistakes(*plan);
-  mistakes_.add(found, plan->pacing);
+  mistakes_.add(filter_mistakes(*plan));
   filter_ = std::move(plan->filter.tree);
   const search_context range{index, request_, &keys, space_};
   fields_.push_back(range.known());
@@ -152,11 +158,16 @@ void change_check::check_leaves(const query_node& n, bool negated) {
     check_leaves(child, negated);
   if (n.tag == query_node::type::keyword)
     check_string(n, negated != (n.op == query_node::comparison::not_equal));
+  if (n.tag == query_node::type::time)
+    if (const auto odd = values_.find_number(n.field, is_unlikely_unix_time))
+      doubt("the numbers in " + quoted_key(n.field) + " are compared as Unix times, but " + to_text(*odd) +
+                " is none between 1980 and 2200",
+            n);
   const auto has = values_.types_of(n.field);
   if (matches_words(n) && (n.field.empty() || has.string || has.text)) warn(match_of_words(n));
   const auto has_field = [&](const known_fields& known) { return known.contains_path(n.field); };
   if (!n.field.empty() && !n.continues_list && has == field_types{} &&
-      std::ranges::none_of(fields_, has_field)) {
+      std::ranges::none_of(fields_, has_field) && !(negated && asks_for_patched_field(n, request_))) {
     const auto text = "none of these values has the field " + quoted_key(n.field);
     if (negated)
       doubt(text + ", so it excludes nothing", n);
@@ -185,8 +196,7 @@ search_result change_check::verdict() {
       warn(one.text);
   }
   if (out_.code != search_outcome::ok) return out_;
-  if (const auto common = mistakes_.sum().warnings; !common.empty())
-    return refusal_for_warning(common.front());
+  if (const auto common = mistakes_.take(); !common.empty()) return refusal_for_warning(common.front());
   return doubt_.code == search_outcome::ok ? out_ : doubt_;
 }
 

@@ -4,7 +4,7 @@
 // likely mistake in its filter, because its user sees the result. Here a mistake is refused if it may change
 // other values than were meant, and otherwise it gets a warning.
 
-#include "search/engine/merged_counts.hpp"
+#include "search/engine/common_warnings.hpp"
 #include "search/engine/stages.hpp"
 #include "search/text/field_values.hpp"
 
@@ -21,7 +21,7 @@ or_refusal<search_plan> plan_change(const search_context& c);
 class change_check {
 public:
   change_check(const search_request& request, workspace& space)
-      : request_(request), space_(space), mistakes_(request), values_(space.pacing()) {}
+      : request_(request), space_(space), values_(space.pacing()) {}
 
   /// Adds the values of one engine. Call it for each engine that has values in the range of the change;
   /// `keys` is that engine's share of the range. A field counts as known if any `readable` value of such an
@@ -50,7 +50,7 @@ private:
 
   const search_request& request_;
   workspace& space_;
-  merged_counts mistakes_;           ///< keeps the filter_mistakes() that all engines report
+  common_warnings mistakes_;         ///< keeps the filter_mistakes() that all engines report
   field_values values_;              ///< the values in the range, of all engines
   std::vector<known_fields> fields_; ///< the fields in the range, for each engine
   std::optional<query_node> filter_; ///< as the last engine parsed it; engines differ only in their words

@@ -25,6 +25,9 @@ public:
     if (trusts_index_) return true;
     const auto value = plan_.index.document_of(d);
     plan_.pacing.spend(2'000 + 30 * value.value.size() + 10 * plan_.request.filter.size());
+    auto source = plan_.inverted().columns().source();
+    source.value_of = [&docs = plan_.index.docs, d](doc_id) -> const blob& { return docs.at(d).value; };
+    alone_.inverted().set_source(std::move(source));
     alone_.put(0, plan_.index.content_of(value));
     return alone_.matches_at_least({.query = &filter_}, 1);
   }
@@ -58,7 +61,8 @@ search_result page_of_matches(const search_plan& plan, const key_ranges::range& 
     auto& hit = out.hits.emplace_back();
     hit.key = stored.key;
     hit.mod_revision = stored.mod_revision;
-    hit.type = stored.type;
+    const bool is_json = stored.type == media_type::json || is_untyped_record(plan.index.document_of(d));
+    hit.type = is_json ? media_type::json : stored.type;
     if (plan.request.values) hit.value = stored.value;
     return true;
   });

@@ -34,11 +34,11 @@ extracted extract(const document& d, std::span<const std::string> fields, std::s
   if (!content.facts.empty()) add_points(d.value, geo, content.facts);
   if (!fields.empty())
     std::erase_if(content.texts, [&](const text_part& part) {
-      return std::ranges::find(fields, part.field) == fields.end();
+      return std::ranges::find(fields, part.field.view()) == fields.end();
     });
   if (html.empty()) return content;
   for (auto& part : content.texts)
-    if (std::ranges::find(html, part.field) != html.end()) part.text = text_of_html(part.text);
+    if (std::ranges::find(html, part.field.view()) != html.end()) part.text = text_of_html(part.text);
   std::erase_if(content.texts, [](const text_part& part) { return part.text.empty(); });
   return content;
 }
@@ -54,26 +54,37 @@ std::string embeddable_text(const document& d, std::span<const std::string> fiel
 
 std::vector<text_part> embeddable_parts(const document& d, std::span<const std::string> fields,
                                         std::span<const std::string> html) {
-  const auto content = extract(d);
+  // Stored passages are offsets into the embedded text, so a text value stays one text unless fields are
+  // chosen.
+  auto read = d;
+  read.may_be_json = d.may_be_json && (d.type != media_type::text || !fields.empty());
+  const auto content = extract(read);
   std::vector<text_part> out;
   for (std::size_t i = 0; i < std::max<std::size_t>(fields.size(), 1); ++i)
     for (const auto& part : content.texts) {
       if (part.is_number || (!fields.empty() && part.field != fields[i])) continue;
       // Stored passages are offsets into this text, so it keeps the rules with which it was first embedded.
       const auto rules = part.field.empty() ? html_rules::boundaries : html_rules::plain;
-      auto text = std::ranges::count(html, part.field) > 0 ? text_of_html(part.text, rules) : part.text;
+      auto text =
+          std::ranges::count(html, part.field.view()) > 0 ? text_of_html(part.text, rules) : part.text;
       if (!text.empty()) out.push_back({part.field, std::move(text)});
     }
   return out;
 }
 
 std::optional<std::string> text_to_embed(const index_scope& scope, const collection_table& collections,
-                                         std::string_view key, std::string_view value, media_type type) {
+                                         std::string_view key, std::string_view value, media_type type,
+                                         feature_level level) {
   if (!scope.covers(key, type, value.size())) return std::nullopt;
+  const bool embeds_all = level >= levels::whole_embeddings;
+  constexpr std::size_t former_default = 1 << 20; // of [search] value_bytes
+  if (!embeds_all && scope.value_bytes_max == index_scope{}.value_bytes_max && value.size() > former_default)
+    return std::nullopt;
   const auto policy = collections.policy_of(key);
   if (!policy.text_may_leave()) return std::nullopt;
   const auto& analysis = policy.analysis();
-  auto text = embeddable_text({key, value, type, {}}, analysis.embedded_fields, html_fields(analysis));
+  auto text = embeddable_text({key, value, type, {}, {}, embeds_all && scope.json_values},
+                              analysis.embedded_fields, html_fields(analysis));
   if (text.empty()) return std::nullopt;
   return text;
 }

@@ -40,8 +40,10 @@ inline constexpr std::string_view embedded_separator = ". ";
 
 /// Returns the text that is embedded for a value, by the settings of its collection. Returns nothing if the
 /// value is outside the scope, if its collection has no vectors or a model of its own whose vectors come from
-/// clients, or if it holds no text. The cluster's model is not considered.
+/// clients, or if it holds no text. The cluster's model is not considered. Below levels::whole_embeddings it
+/// also returns nothing for what the nodes of earlier releases skip.
 std::optional<std::string> text_to_embed(const index_scope& scope, const collection_table& collections,
-                                         std::string_view key, std::string_view value, media_type type);
+                                         std::string_view key, std::string_view value, media_type type,
+                                         feature_level level = feature_level_newest);
 
 } // namespace troupe::search

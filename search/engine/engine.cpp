@@ -15,12 +15,20 @@ namespace {
 constexpr std::size_t reclaim_work = 20'000;
 constexpr std::size_t link_work = 8;
 
-/// Whether the text index has nothing to do for a new value: after a touch or a heartbeat, and for bytes. An
-/// equal copy of a JSON value is indexed again, or its keywords would keep the former one in memory.
+/// Returns whether a value may have texts or facts. One on disk is not read to find that out.
+bool may_have_content(const blob& value, media_type type) {
+  return type != media_type::bytes || value.is_handle() || begins_like_record(value.view());
+}
+
+/// Whether the text index has nothing to do for a new value: after a touch or a heartbeat, and for binary
+/// data. An equal copy of a record is indexed again, or its keywords would keep the former one in memory.
 bool has_same_text(const corpus::entry& former, const blob& value, media_type type) {
   if (former.type != type) return false;
-  if (type == media_type::json) return former.value.shares_bytes_with(value);
-  return type == media_type::bytes || former.value == value;
+  if (former.value.shares_bytes_with(value)) return true;
+  if (type == media_type::bytes)
+    return !may_have_content(former.value, type) && !may_have_content(value, type);
+  return type == media_type::text && former.value == value &&
+         (value.is_handle() || !begins_like_record(value.view()));
 }
 
 } // namespace
@@ -31,6 +39,7 @@ result<engine> engine::make(engine_settings settings, std::shared_ptr<analyzer> 
     auto text = text_index::make(*settings.text, std::move(words));
     if (!text) return text.error();
     parts->text = std::move(*text);
+    parts->text->inverted().set_source({parts->values(), settings.searched.empty()});
   }
   parts->settings = std::move(settings);
   engine made{std::move(parts)};
@@ -51,8 +60,7 @@ extracted engine_indexes::content_of(const document& d) const {
   auto content = extract(d, settings.searched, settings.html, settings.geo, settings.infix);
   if (settings.use == text_use::ranking || d.value.size() > settings.scope.value_bytes_max)
     content.texts.clear();
-  if (content.is_partial)
-    content.facts.push_back({std::string{partial_field}, field_fact::type::boolean, 1.0, {}});
+  if (content.is_partial) content.facts.push_back({partial_field, field_fact::type::boolean, 1.0, {}});
   return content;
 }
 
@@ -92,7 +100,8 @@ void engine::put(std::string_view key, blob value, media_type type, revision_t m
   if (i.text && !(loaded && i.confirm(d, *loaded))) {
     const auto stored = i.docs.at(d);
     if (!is_indexed) i.index_text(d, replaced);
-    i.text_changes += impl::text_change_bytes + (type == media_type::bytes ? 0 : stored.value.size());
+    i.text_changes +=
+        impl::text_change_bytes + (may_have_content(stored.value, type) ? stored.value.size() : 0);
   }
   if (d >= i.value_embeddings.size()) return; // it has never had vectors
   // Vectors in reserve may belong to a revision that the indexer has not read yet.

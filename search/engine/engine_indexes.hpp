@@ -18,16 +18,17 @@ struct engine_indexes {
   };
 
   /// Returns the document with this number. If the corpus holds only a handle of the value, it loads the
-  /// value, except one of type `bytes`, which has no text and is returned empty.
+  /// value.
   document document_of(doc_id d) const {
     const auto e = docs.at(d);
-    if (!e.value.is_handle()) return {e.key, e.value.view(), e.type, e.mod_revision};
-    const auto bytes = e.type == media_type::bytes ? blob{} : e.value.loaded(); // bytes have no text
-    return {e.key, bytes.view(), e.type, e.mod_revision, bytes};
+    const auto bytes = e.value.is_handle() ? e.value.loaded() : blob{};
+    const auto value = e.value.is_handle() ? bytes.view() : e.value.view();
+    return {e.key, value, e.type, e.mod_revision, bytes, settings.scope.json_values};
   }
+
   /// Returns the texts and facts that the text index takes from a value under `settings`. There are no texts
-  /// if the value is too large for the scope, or the index serves only text_use::ranking. A value beyond the
-  /// limits of extract() gets a fact in partial_field.
+  /// if the value is too large for the scope, or the index serves only text_use::ranking. A malformed value
+  /// gets a fact in partial_field.
   extracted content_of(const document& d) const;
 
   engine_settings settings;

@@ -33,7 +33,7 @@ std::vector<saved_document> read_documents(block_reader& in) {
     d.key.resize(length);
     in.bytes(d.key.data(), length);
     d.checksum = in.value<std::uint32_t>();
-    d.passages.resize(in.value<std::uint8_t>());
+    d.passages.resize(in.small_count());
     for (auto& p : d.passages) {
       p = {in.value<std::uint32_t>(), in.value<std::uint32_t>()};
       if (p.begin > p.end) in.refuse("a passage is impossible");
@@ -64,7 +64,7 @@ void engine::write_vectors(block_writer& out) const {
     out.value(static_cast<std::uint32_t>(key.size()));
     out.bytes(key.data(), key.size());
     out.value(embedding.checksum);
-    out.value(static_cast<std::uint8_t>(embedding.passages.size()));
+    out.small_count(embedding.passages.size());
     for (const auto& p : embedding.passages) {
       out.value(p.begin);
       out.value(p.end);

@@ -19,13 +19,9 @@ constexpr std::size_t keywords_at_once = 32'768;
 /// A handle's is another one, so a node that moves its values indexes them again.
 std::uint32_t checksum_of(const corpus::entry& d) {
   const auto type = static_cast<std::uint32_t>(d.type);
-  if (d.type == media_type::bytes) return 0;
+  if (d.type == media_type::bytes && !d.value.is_handle() && !begins_like_record(d.value.view())) return 0;
   return d.value.is_handle() ? ~d.value.checksum() + type : crc32c(d.value.view(), type);
 }
-
-/// This is added to a saved checksum. A value whose checksum has another mark was indexed by other rules, and
-/// is indexed again.
-constexpr std::uint32_t rules_mark = 0x200;
 
 /// Changes with most rules of extraction and analysis. For the others the file gets a new version.
 std::string analysis_of_sample(analyzer& words) {
@@ -38,7 +34,7 @@ std::string analysis_of_sample(analyzer& words) {
   fingerprint print;
   std::vector<token> tokens;
   for (const auto& part : content.texts) {
-    print.bytes(part.field);
+    print.bytes(part.field.view());
     words.split(part.text, tokens);
     for (const auto& t : tokens) {
       print.number(t.position);
@@ -51,10 +47,9 @@ std::string analysis_of_sample(analyzer& words) {
   for (const auto& t : tokens)
     if (!t.second_term.empty()) print.bytes(t.second_term);
   for (const auto& fact : content.facts)
-    print.bytes(fact.field + fact.keyword + to_text(fact.number));
-  for (const auto limit :
-       {term_bytes_max, word_bytes_max, keyword_bytes_max, fields_per_document_max, json_depth_max,
-        field_bytes_max, parts_per_document_max, short_texts::words_max, short_texts::texts_max})
+    print.bytes(std::string{fact.field.view()} + fact.keyword + to_text(fact.number));
+  for (const auto limit : {term_bytes_max, word_bytes_max, keyword_bytes_max, json_depth_max, field_bytes_max,
+                           short_texts::words_max, short_texts::texts_max})
     print.number(limit);
   return print.digits();
 }
@@ -63,7 +58,9 @@ std::uint32_t saved_checksum(const corpus::entry& one, const index_scope& scope)
   // A value that is too large to have its words indexed is marked, so that another limit has it indexed
   // again.
   const std::uint32_t size_mark = one.value.size() > scope.value_bytes_max ? 0x10000 : 0;
-  return checksum_of(one) + size_mark + rules_mark;
+  // Likewise, this setting decides whether text and bytes are read as JSON.
+  const std::uint32_t type_mark = scope.json_values ? 0 : 0x20000;
+  return checksum_of(one) + size_mark + type_mark;
 }
 
 } // namespace

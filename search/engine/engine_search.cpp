@@ -20,9 +20,10 @@ std::optional<vector_hit> nearest_passage_of(const search_context& c, const sear
 search_result engine::search(const search_request& request, const key_ranges* readable,
                              workspace* space) const {
   workspace own;
-  const auto plan = prepare({indexes(), request, readable, space ? *space : own});
+  auto plan = prepare({indexes(), request, readable, space ? *space : own});
   if (!plan) return plan.error();
-  auto ranked = rank(*plan, meaning_scale{{&*plan, 1}});
+  prefer_complete_matches({&*plan, 1});
+  auto ranked = rank({&*plan, 1});
   return ranked ? present({&*plan, 1}, std::move(*ranked), request.offset) : ranked.error();
 }
 
@@ -39,8 +40,10 @@ void engine::add_highlights(const search_request& request, search_hit& hit, std:
   workspace own;
   const search_context c{indexes(), request, readable, space ? *space : own, elsewhere};
   const auto add = [&](const query_node* words) {
-    hit.highlights = highlights_of(c, {hit.key, hit.value.loaded().view(), hit.type, hit.mod_revision}, words,
-                                   nearest_passage_of(c, hit), bytes_left);
+    const auto value = hit.value.loaded();
+    const document d{hit.key,          value.view(), hit.type,
+                     hit.mod_revision, {},           indexes().settings.scope.json_values};
+    hit.highlights = highlights_of(c, d, words, nearest_passage_of(c, hit), bytes_left);
   };
   if (request.query.empty() && !c.wants_vectors()) return;
   if (!indexes().text || request.query.empty()) return add(nullptr);

@@ -3,41 +3,12 @@
 #include "search/engine/hit_order.hpp"
 #include "search/text/columns/field_order.hpp"
 
-#include <map>
-
 namespace troupe::search {
 
 namespace {
 
 /// Hits that are sorted at a time in the search for different groups.
 constexpr std::size_t group_round_max = 20'000;
-
-sort_value group_value(const search_plan& p, slot_t s) {
-  return sort_value_of(p.inverted(), p.pacing, {p.request.distinct}, s);
-}
-
-/// For each group of the matches, the place of its hit in the page; page.size() if it has none.
-std::vector<std::size_t> places_in_page(const grouped_matches& matches, std::span<const ranked_hit> page) {
-  const auto& p = *matches.plan;
-  std::vector places(matches.groups.count() + 1, page.size());
-  std::map<sort_value, std::size_t> foreign;
-  for (std::size_t i = 0; i < page.size(); ++i) {
-    const auto s = page[i].plan->slot_of(page[i].doc);
-    if (page[i].plan == &p)
-      places[matches.groups.of(s)] = i;
-    else
-      foreign[group_value(*page[i].plan, s)] = i;
-  }
-  foreign.erase(sort_value{});
-  if (foreign.empty()) return places;
-  matches.found.each([&](slot_t s) {
-    p.pacing.spend(200);
-    auto& place = places[matches.groups.of(s)];
-    if (place != page.size()) return;
-    if (const auto same = foreign.find(group_value(p, s)); same != foreign.end()) place = same->second;
-  });
-  return places;
-}
 
 } // namespace
 
@@ -52,7 +23,8 @@ hit_list first_of_groups(const grouped_matches& matches, slot_set left, std::siz
     auto next = matches.first(left, round);
     for (auto& r : next) {
       left.erase(p.slot_of(r.doc));
-      auto& count = taken[matches.groups.of(p.slot_of(r.doc))];
+      r.group = matches.groups.of(p.slot_of(r.doc));
+      auto& count = taken[r.group];
       if (count == quota) continue;
       ++count;
       hits.push_back(std::move(r));
@@ -72,9 +44,12 @@ std::vector<hit_group> groups_of(std::span<const search_plan> plans, std::span<c
   const std::size_t followers = *plans.front().request.group_size - 1;
   std::vector<hit_group> groups(page.size());
   std::vector<std::vector<hit_list>> lists(page.size()); // of each group, one for each plan that has members
+  // For each group, the place of its hit in the page; page.size() if it has none.
+  std::vector places(grouped.front().groups.count() + 1, page.size());
+  for (std::size_t i = 0; i < page.size(); ++i)
+    places[page[i].group] = i;
   for (const auto& matches : grouped) {
     const auto& p = *matches.plan;
-    const auto places = places_in_page(matches, page);
     slot_set members(p.slots().end());
     matches.found.each([&](slot_t s) {
       p.pacing.spend(5);
@@ -84,14 +59,14 @@ std::vector<hit_group> groups_of(std::span<const search_plan> plans, std::span<c
       if (page[i].plan != &p || page[i].doc != p.slots().doc(s)) members.insert(s);
     });
     for (auto& r : first_of_groups(matches, std::move(members), followers, followers * page.size())) {
-      auto& own = lists[places[matches.groups.of(p.slot_of(r.doc))]];
+      auto& own = lists[places[r.group]];
       if (own.empty() || own.back().front().plan != &p) own.emplace_back();
       if (!p.wants_vectors()) r.text_rank = 0; // it is that among the members
       own.back().push_back(std::move(r));
     }
   }
   for (std::size_t i = 0; i < page.size(); ++i)
-    groups[i].followers = merge_hits(plans, lists[i], followers, {});
+    groups[i].followers = merge_hits(plans, lists[i], followers, false);
   return groups;
 }
 

@@ -23,7 +23,7 @@ extracted searched_texts(const search_context& c, const document& d) {
   auto content = extract(d, settings.searched, settings.html, {}, settings.infix);
   if (!c.fields.empty())
     std::erase_if(content.texts, [&](const text_part& part) {
-      return std::ranges::count(c.fields, part.field, &weighted_field::name) == 0;
+      return std::ranges::count(c.fields, part.field.view(), &weighted_field::name) == 0;
     });
   return content;
 }
@@ -75,7 +75,7 @@ std::vector<search_snippet> highlights_of(const search_context& c, const documen
       found = std::move(inside.front());
   const auto shown = without_ellipses(found->text);
   for (const auto& part : content.texts)
-    if (part.text.find(shown) != part.text.npos) found->field = part.field;
+    if (part.text.find(shown) != part.text.npos) found->field = part.field.view();
   std::erase_if(marked, [&](const search_snippet& other) { // what would repeat it
     const auto own = without_ellipses(other.text);
     const auto at = text.find(own), begin = text.find(shown);

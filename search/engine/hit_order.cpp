@@ -125,15 +125,11 @@ hit_list first_by_keys(const search_plan& p, slot_set among, std::size_t depth,
 }
 
 hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> lists, std::size_t depth,
-                    const std::string& distinct) {
+                    bool one_of_each_group) {
   const bool same_keys =
       std::ranges::all_of(plans, [&](const auto& p) { return p.order.keys == plans.front().order.keys; });
   const auto follows = [&](auto a, auto b) { return precedes(b.front(), a.front(), same_keys); };
-  std::set<sort_value> groups;
-  const auto begins_group = [&](const search_plan& p, doc_id d) {
-    auto group = sort_value_of(p.inverted(), p.pacing, {distinct}, p.slot_of(d));
-    return group.tag == sort_value::kind::none || groups.insert(std::move(group)).second;
-  };
+  std::set<std::uint32_t> groups;
   std::vector<std::span<ranked_hit>> heap;
   for (auto& hits : lists)
     if (!hits.empty()) heap.emplace_back(hits);
@@ -143,7 +139,7 @@ hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> list
     std::pop_heap(heap.begin(), heap.end(), follows);
     auto& r = heap.back().front();
     r.plan->pacing.spend(200);
-    if (distinct.empty() || begins_group(*r.plan, r.doc)) merged.push_back(std::move(r));
+    if (!one_of_each_group || groups.insert(r.group).second) merged.push_back(std::move(r));
     heap.back() = heap.back().subspan(1);
     if (heap.back().empty())
       heap.pop_back();

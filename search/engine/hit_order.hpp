@@ -18,9 +18,8 @@ bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys = true);
 hit_list first_by_keys(const search_plan& p, slot_set among, std::size_t depth,
                        std::span<const scored_doc> scored);
 /// Merges sorted lists of hits of these plans, and returns the first `depth`, which it moves out of the
-/// lists. Unless `distinct` is empty, it keeps only the first hit for each value of that field, and all hits
-/// without one.
+/// lists. With `one_of_each_group`, it keeps only the first hit of each ranked_hit::group.
 hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> lists, std::size_t depth,
-                    const std::string& distinct);
+                    bool one_of_each_group);
 
 } // namespace troupe::search

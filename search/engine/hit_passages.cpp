@@ -27,7 +27,7 @@ std::vector<field_run> field_runs(std::vector<text_part> parts) {
   std::size_t in_whole = 0;
   for (auto& part : parts) {
     const auto size = part.text.size() + embedded_separator.size();
-    auto& in_field = field_ends[part.field];
+    auto& in_field = field_ends[std::string{part.field.view()}];
     if (!runs.empty() && runs.back().part.field == part.field)
       runs.back().part.text.append(embedded_separator).append(part.text);
     else
@@ -133,9 +133,9 @@ std::vector<search_passage> passages_with_text(std::span<const search_passage> b
       const auto begin = cut_utf8(part.text, one.begin - std::min<std::size_t>(one.begin, in_whole)).size();
       const auto end = cut_utf8(part.text, one.end - in_whole).size();
       if (begin >= end) continue;
-      bytes += sizeof one + part.field.size() + end - begin;
+      bytes += sizeof one + part.field.view().size() + end - begin;
       if (bytes > limits::search_answer_bytes_max) return out;
-      out.push_back({one.number, part.field, part.text.substr(begin, end - begin),
+      out.push_back({one.number, std::string{part.field.view()}, part.text.substr(begin, end - begin),
                      static_cast<std::uint32_t>(in_field + begin), static_cast<std::uint32_t>(in_field + end),
                      one.score});
     }

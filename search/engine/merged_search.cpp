@@ -2,7 +2,6 @@
 
 #include "command/check_search.hpp"
 #include "search/engine/hit_order.hpp"
-#include "search/engine/merged_counts.hpp"
 #include "search/engine/stages.hpp"
 #include "search/engine/vector_hits.hpp"
 
@@ -46,8 +45,6 @@ void align_requests(const search_request& request, std::span<search_source> sour
     one.request.fill_before_filter = request.fill_before_filter || !request.fill;
     one.request.offset = 0;
     one.request.limit = request.offset + request.limit;
-    for (auto& facet : one.request.facets)
-      facet.limit = merged_facet_values;
   }
 }
 
@@ -83,47 +80,6 @@ bool needs_fill(const search_request& request, std::span<const search_plan> plan
   return true;
 }
 
-hit_list with_partial_marks(const search_plan& p, hit_list hits) {
-  if (!p.query.all_words) return hits;
-  const auto complete = p.slots_matching(*p.query.all_words);
-  for (auto& r : hits)
-    r.is_partial = !complete.contains(p.slot_of(r.doc));
-  return hits;
-}
-
-or_refusal<ranked_result> rank_all(const search_request& request, std::span<const search_plan> plans) {
-  // A boost may lift a partial match above a complete one.
-  const bool has_boosts = std::ranges::any_of(plans, [](auto& p) { return p.boosts.factors.has_value(); });
-  merged_counts counts{request};
-  std::vector<hit_list> lists;
-  std::vector<grouped_matches> grouped;
-  std::size_t with_groups = 0; // engines whose groups may have members in other engines
-  const meaning_scale scale{plans};
-  for (const auto& p : plans) {
-    auto ranked = rank(p, scale);
-    if (!ranked) return ranked;
-    if (request.mode == search_mode::text && !has_boosts) {
-      ranked->hits = with_partial_marks(p, std::move(ranked->hits));
-      for (auto& matches : ranked->grouped)
-        matches.first = [&p, first = std::move(matches.first)](const slot_set& among, std::size_t depth) {
-          return with_partial_marks(p, first(among, depth));
-        };
-    }
-    if (!request.distinct.empty() && ranked->summary.total != 0 && p.known().contains(request.distinct))
-      ++with_groups;
-    counts.add(ranked->summary, p.pacing);
-    lists.push_back(std::move(ranked->hits));
-    std::ranges::move(ranked->grouped, std::back_inserter(grouped));
-  }
-  ranked_result out{merge_hits(plans, lists, page_end(request), request.distinct), counts.sum(),
-                    std::move(grouped)};
-  if (with_groups > 1)
-    out.summary.warnings.emplace_back("distinct: the counts may be too high, because a group is counted once "
-                                      "for each collection that has members of it; search one at a time");
-  if (!out.hits.empty()) out.summary.corrections = out.hits.front().plan->query.corrections;
-  return out;
-}
-
 } // namespace
 
 known_elsewhere known_in(std::span<const search_source> sources, workspace& space) {
@@ -150,10 +106,11 @@ search_result merged_search(const search_request& request, std::span<search_sour
     plans = prepare_all(sources, fill_of(request), space, known);
   }
   if (!plans) return plans.error();
-  if (request.mode != search_mode::text && wants_relevant(request))
+  prefer_complete_matches(*plans);
+  if (request.mode != search_mode::text && wants_relevant(plans->front()))
     for (const auto least = least_relevant_similarity(*plans); auto& one : sources)
       one.request.min_similarity = least;
-  auto ranked = rank_all(request, *plans);
+  auto ranked = rank(*plans);
   return ranked ? present(*plans, std::move(*ranked), request.offset) : ranked.error();
 }
 

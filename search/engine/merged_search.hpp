@@ -20,8 +20,7 @@ struct search_source {
 };
 
 /// Answers the request as engine::search() does, from all sources together. Each engine scores words by its
-/// own statistics. With `distinct`, totals and facets count a group once for each engine that has members of
-/// it, and a warning says so. If an engine refuses the request, that is the answer. Modifies the requests of
+/// own statistics. If an engine refuses the request, that is the answer. Modifies the requests of
 /// the sources. Precondition: there is at least one source.
 search_result merged_search(const search_request& request, std::span<search_source> sources,
                             workspace& space);

@@ -17,7 +17,7 @@ std::optional<value_warning> passage_review::warning_about(const put_operation& 
   if (embedded >= text->size()) return std::nullopt;
   return value_warning{warning_cause::size,
                        "the value of " + quoted_key(put.key) + " is searched by meaning only in its first " +
-                           std::to_string(limits::passages_max) + " passages, which are about " +
+                           std::to_string(known->second.passages_max) + " passages, which are about " +
                            std::to_string(std::max<std::size_t>(1, 100 * embedded / text->size())) +
                            " % of its text; split it into several values, or let its collection embed " +
                            "fewer fields"};
@@ -25,17 +25,18 @@ std::optional<value_warning> passage_review::warning_about(const put_operation& 
 
 std::size_t passage_review::embedded_bytes(const std::string& alias, std::string_view text) {
   auto& so_far = split_[alias];
+  const auto most = models_->at(alias).passages_max;
   if (!so_far.is_enough) {
-    const auto passages = models_->at(alias).split(text, limits::passages_max + 1, split_bytes_max);
+    const auto passages = models_->at(alias).split(text, most + 1, split_bytes_max);
     if (passages.empty()) return text.size();
     so_far.bytes += passages.back().end;
     so_far.passages += passages.size();
     so_far.is_enough = so_far.bytes >= split_bytes_max;
-    if (passages.size() > limits::passages_max) return passages.back().begin;
+    if (passages.size() > most) return passages.back().begin;
     if (text.find_first_not_of(" \t\r\n", passages.back().end) == std::string_view::npos) return text.size();
     so_far.is_enough = true;
   }
-  return limits::passages_max * so_far.bytes / so_far.passages;
+  return most * so_far.bytes / so_far.passages;
 }
 
 } // namespace troupe::search

@@ -15,6 +15,7 @@ struct model_passages {
   passage_splitter split;
   /// A text of at most so many bytes always fits, so it need not be looked at.
   std::size_t fitting_bytes = 0;
+  std::size_t passages_max = limits::passages_max; ///< of one value
 };
 /// The models by their alias. The cluster's model has the empty alias.
 using passages_by_model = std::map<std::string, model_passages, std::less<>>;
@@ -33,9 +34,9 @@ public:
       : scope_(&scope), models_(&models), collections_(std::move(collections)),
         cluster_has_model_(cluster_has_model) {}
 
-  /// Returns a warning if the text of the value needs more than limits::passages_max passages, so that its
-  /// end is not embedded. Returns nothing if it fits, if the nodes do not embed it, or if its model is not in
-  /// `models`.
+  /// Returns a warning if the text of the value needs more than model_passages::passages_max passages, so
+  /// that its end is not embedded. Returns nothing if it fits, if the nodes do not embed it, or if its model
+  /// is not in `models`.
   std::optional<value_warning> warning_about(const put_operation& put);
 
 private:

@@ -82,22 +82,24 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   const auto finds = [&](const query_node& wanted, std::size_t count) {
     return count == 0 || c.index.text->matches_at_least(c.matching_in_fields(wanted, counted), count);
   };
-  if (c.request.optional_stop_words) {
+  const auto as_typed = group_of(type::all_of, words);
+  std::vector<query_node> optional_words;
+  if (c.request.optional_stop_words.value_or(true)) {
     // A stop word at the end introduces nothing, so it is a name, as in "vitamin a".
     const auto is_optional = [last = words.back().begin](const query_node& word) {
       return word.unmarked && word.begin != last;
     };
-    std::ranges::copy_if(words, std::back_inserter(out.optional_words), is_optional);
+    std::ranges::copy_if(words, std::back_inserter(optional_words), is_optional);
     std::erase_if(words, is_optional);
   }
   auto all = group_of(type::all_of, words);
   const bool has_parts = words.size() > 1 && typed.has_content_words();
   const bool is_filled = has_parts && finds(all, fill_of(c.request));
-  // The default of `fill` depends on the page, and hybrid scores must not.
+  // In a hybrid search the words of a partial match count for its score, even where they make no hit.
   out.needs_all_words = is_filled && c.wants_vectors() && (!c.request.fill || c.request.fill_before_filter);
   if (!has_parts || (is_filled && !out.needs_all_words)) {
     out.tree = pair_of(type::preferred, std::move(all), std::move(wholes));
-    std::ranges::copy(out.optional_words, std::back_inserter(out.tree->children));
+    std::ranges::copy(optional_words, std::back_inserter(out.tree->children));
     return out;
   }
   out.all_words = std::move(all);
@@ -112,9 +114,10 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   // In a hybrid search the values that have all words need not come first.
   any.all_first = c.request.mode == search_mode::text;
   out.tree = pair_of(type::preferred, std::move(any), std::move(wholes));
-  if (!lacks_words || c.request.mode != search_mode::text) return out;
+  if (c.request.mode != search_mode::text) return out;
   // The words that make no partial match still decide what comes first.
-  out.tree->children.emplace_back(*out.all_words).all_first = true;
+  if (lacks_words) out.tree->children.emplace_back(*out.all_words).all_first = true;
+  if (!optional_words.empty()) out.tree->children.push_back(as_typed);
   return out;
 }
 
@@ -303,6 +306,22 @@ or_refusal<planned_boosts> plan_boosts(const search_context& c, const planned_fi
 }
 
 } // namespace
+
+void prefer_complete_matches(std::span<search_plan> plans) {
+  const auto& request = plans.front().request;
+  if (request.mode != search_mode::hybrid || !is_sorted_by_field(request) || request.relevant == false)
+    return;
+  const auto has_enough = [](const search_plan& p) {
+    const auto& words = p.query.all_words ? *p.query.all_words : *p.query.tree;
+    return p.index.text->matches_at_least(p.matching_in_fields(words, p.filter.counted_for_fill(p.request)),
+                                          std::max(1U, fill_of(p.request)));
+  };
+  if (std::ranges::none_of(plans, has_enough)) return;
+  for (auto& p : plans) {
+    p.query.needs_words = true;
+    p.query.needs_all_words = p.query.all_words.has_value();
+  }
+}
 
 or_refusal<search_plan> prepare(search_context context) {
   if (auto wrong = missing_input(context)) return *std::move(wrong);

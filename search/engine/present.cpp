@@ -87,7 +87,6 @@ search_result present(std::span<const search_plan> plans, ranked_result ranked, 
   }
   for (auto& warning : comparison_warnings(plans, out.total == 0))
     out.warnings.push_back(std::move(warning));
-  std::ranges::move(long_string_warnings(plans), std::back_inserter(out.warnings));
   std::ranges::move(query_warnings(plans, out.total == 0), std::back_inserter(out.warnings));
   for (auto i = groups.size(); i-- > 0;) {
     const auto followers = out.hits.end() - std::ssize(groups[i].followers);

@@ -1,5 +1,6 @@
-// Chooses the hits of one engine, and counts its matches.
+// Chooses the hits of each engine, merges them, and counts the matches of all.
 
+#include "search/engine/common_warnings.hpp"
 #include "search/engine/facet_query.hpp"
 #include "search/engine/fused_hits.hpp"
 #include "search/engine/hit_groups.hpp"
@@ -75,53 +76,36 @@ hit_list pinned_first(const search_plan& p, slot_set among, std::size_t depth, c
   return hits;
 }
 
-void add_facets(const search_plan& p, const slot_set& found, const slot_groups* groups, search_result& out) {
-  for (auto& facet : p.request.facets) {
-    std::function<bool(std::string_view)> is_listed;
-    if (!facet.query.empty()) is_listed = facet_query{facet.query, p.words(), p.pacing};
-    auto counts = count_facet(p.inverted(), p.pacing, facet.field, found, facet.limit, groups, is_listed);
-    out.facets.push_back({facet.field, std::move(counts.values)});
-    if (!counts.range) continue;
-    const auto exact = [](json_number number) {
-      return number.beyond != 0 ? to_text(number) : std::string{};
-    };
-    const auto [least, most] = *counts.range;
-    out.facet_stats.push_back({facet.field, least.nearest, most.nearest, exact(least), exact(most)});
-  }
-}
+/// What one engine has found.
+struct engine_hits {
+  hit_list hits = {}; ///< up to the end of the page; with search_request::distinct, none yet
+  std::uint64_t total = 0;
+  bool is_cut = false; ///< as search_result::counts_cut
+  // These two are set if needs_all_matches().
+  std::optional<slot_set> found = {};
+  hit_finder first = {};
+};
 
 bool needs_all_matches(const search_plan& p) {
   return !p.request.distinct.empty() || !p.request.facets.empty() || !p.filter.pinned.empty();
 }
 
 /// Counts `found`, and takes the hits from `reachable`, which has more only without groups and sort keys.
-ranked_result rank_among(const search_plan& p, const slot_set& found, const slot_set& reachable,
-                         hit_finder first) {
-  const auto& request = p.request;
+engine_hits rank_among(const search_plan& p, const slot_set& found, const slot_set& reachable,
+                       hit_finder first) {
   // Somebody who sorts by a field expects that order.
   if (!p.filter.pinned.empty() && (p.order.asked.empty() || p.order.asked.front().field == sort_by_score))
     first = [&p, unpinned = std::move(first)](const slot_set& among, std::size_t depth) {
       return pinned_first(p, among, depth, unpinned);
     };
-  ranked_result out;
-  if (request.distinct.empty()) {
-    out.hits = first(reachable, page_end(request));
-    out.summary.total = found.count();
-    add_facets(p, found, nullptr, out.summary);
-    return out;
-  }
-  grouped_matches matches{&p, found, {p.inverted(), p.pacing, request.distinct, found}, std::move(first)};
-  out.hits = first_of_groups(matches, found, 1, page_end(request));
-  out.summary.total = matches.groups.count();
-  add_facets(p, found, &matches.groups, out.summary);
-  if (request.group_size) out.grouped.push_back(std::move(matches));
-  return out;
+  auto hits = p.request.distinct.empty() ? first(reachable, page_end(p.request)) : hit_list{};
+  return {.hits = std::move(hits), .total = found.count(), .found = found, .first = std::move(first)};
 }
 
-ranked_result rank_by_words(const search_plan& p) {
+engine_hits rank_by_words(const search_plan& p) {
   if (!needs_all_matches(p)) {
-    ranked_result out;
-    out.hits = first_matches(p, nullptr, page_end(p.request), out.summary.total);
+    engine_hits out;
+    out.hits = first_matches(p, nullptr, page_end(p.request), out.total);
     return out;
   }
   auto found = p.slots_matching(*p.query.tree);
@@ -134,13 +118,12 @@ ranked_result rank_by_words(const search_plan& p) {
 }
 
 /// Where only the similarity counts. Needs no text index.
-ranked_result rank_by_similarity(const search_plan& p, nearest_values near) {
+engine_hits rank_by_similarity(const search_plan& p, nearest_values near) {
   const auto depth = page_end(p.request);
   const auto& reachable = near.is_cut ? near.candidates : near.counted();
   if (near.hits.size() < std::min(depth, reachable.size()))
     near.hits = nearest_among(p, depth, &reachable).value();
-  ranked_result out;
-  out.summary.total = near.counted().size();
+  engine_hits out{.total = near.counted().size()};
   for (const auto& one : near.hits) {
     if (one.score < near.floor || out.hits.size() == depth) break;
     auto& r = out.hits.emplace_back(
@@ -151,34 +134,117 @@ ranked_result rank_by_similarity(const search_plan& p, nearest_values near) {
   return out;
 }
 
-ranked_result rank_by_fusion(const search_plan& p, const meaning_scale& scale, nearest_values near) {
+engine_hits rank_by_fusion(const search_plan& p, const meaning_scale& scale, nearest_values near) {
   const auto fused = std::make_shared<const fused_hits>(p, scale, std::move(near));
   const auto& similar = fused->near.similar;
   auto found = similar ? slots_of(*similar, p.slots(), p.pacing) : fused->with_vector;
+  if (p.query.needs_words) found.clear();
   found.unite(fused->by_words);
   auto reachable = found;
   if (fused->near.is_cut && p.order.asked.empty()) reachable.unite(fused->with_vector);
   return rank_among(p, found, reachable, std::bind_front(&fused_hits::first, fused));
 }
 
-or_refusal<ranked_result> rank_by_meaning(const search_plan& p, const meaning_scale& scale) {
+or_refusal<engine_hits> rank_by_meaning(const search_plan& p, const meaning_scale& scale) {
   const bool is_fused = p.wants_text() || p.boosts.factors || !p.order.keys.empty() || needs_all_matches(p);
   auto near = find_nearest(p, is_fused ? walk_depth(p, page_end(p.request)) : page_end(p.request), is_fused);
   if (!near) return bad_search("vector", near.error().detail);
   const bool is_cut = near->is_cut;
   auto out = is_fused ? rank_by_fusion(p, scale, std::move(*near)) : rank_by_similarity(p, std::move(*near));
-  out.summary.counts_cut = is_cut;
-  out.summary.total = std::max<std::uint64_t>(out.summary.total, out.hits.size());
+  out.is_cut = is_cut;
+  out.total = std::max<std::uint64_t>(out.total, out.hits.size());
   return out;
+}
+
+/// Each engine scores words by its own statistics, so among several the kind of match has to be known.
+void mark_partial_matches(const search_plan& p, engine_hits& found) {
+  if (!p.query.all_words) return;
+  const auto marked = [&p, complete = p.slots_matching(*p.query.all_words)](hit_list hits) {
+    for (auto& r : hits)
+      r.is_partial = !complete.contains(p.slot_of(r.doc));
+    return hits;
+  };
+  found.hits = marked(std::move(found.hits));
+  if (found.first)
+    found.first = [marked, first = std::move(found.first)](const slot_set& among, std::size_t depth) {
+      return marked(first(among, depth));
+    };
+}
+
+void add_facets(std::span<const search_plan> plans, std::span<counted_slots> matches, search_result& out) {
+  for (const auto& facet : plans.front().request.facets) {
+    for (std::size_t i = 0; i < plans.size(); ++i) {
+      matches[i].is_listed = nullptr;
+      if (!facet.query.empty())
+        matches[i].is_listed = facet_query{facet.query, plans[i].words(), plans[i].pacing};
+    }
+    auto counts = count_facet(matches, plans.front().pacing, facet.field, facet.limit);
+    out.facets.push_back({facet.field, std::move(counts.values)});
+    if (!counts.range) continue;
+    const auto exact = [](json_number number) {
+      return number.beyond != 0 ? to_text(number) : std::string{};
+    };
+    const auto [least, most] = *counts.range;
+    out.facet_stats.push_back({facet.field, least.nearest, most.nearest, exact(least), exact(most)});
+  }
+}
+
+/// Counts the groups and the facets over all engines, since a value may occur in several. With groups, it
+/// also sets the hits of each engine.
+void count_together(std::span<const search_plan> plans, std::span<engine_hits> all, ranked_result& out) {
+  const auto& request = plans.front().request;
+  std::vector<counted_slots> matches;
+  for (std::size_t i = 0; i < plans.size(); ++i)
+    matches.push_back({&plans[i].inverted(), &all[i].found.value()});
+  if (!request.distinct.empty()) {
+    auto groups = slot_groups::of_all(matches, plans.front().pacing, request.distinct);
+    out.summary.total = groups.front().count();
+    out.grouped.reserve(plans.size());
+    for (std::size_t i = 0; i < plans.size(); ++i) {
+      const auto& own = out.grouped.emplace_back(
+          grouped_matches{&plans[i], *all[i].found, std::move(groups[i]), std::move(all[i].first)});
+      matches[i].groups = &own.groups;
+      all[i].hits = first_of_groups(own, own.found, 1, page_end(request));
+    }
+  }
+  add_facets(plans, matches, out.summary);
+  if (!request.group_size) out.grouped.clear();
 }
 
 } // namespace
 
-or_refusal<ranked_result> rank(const search_plan& p, const meaning_scale& scale) {
-  auto out = p.wants_vectors() ? rank_by_meaning(p, scale) : rank_by_words(p);
-  if (!out) return out;
-  out->summary.corrections = p.query.corrections;
-  if (p.index.text) out->summary.warnings = request_warnings(p);
+or_refusal<ranked_result> rank(std::span<const search_plan> plans) {
+  const auto& request = plans.front().request;
+  // A boost may lift a partial match above a complete one.
+  const bool marks_partial =
+      plans.size() > 1 && request.mode == search_mode::text &&
+      std::ranges::none_of(plans, [](auto& p) { return p.boosts.factors.has_value(); });
+  const meaning_scale scale{plans};
+  ranked_result out;
+  std::vector<engine_hits> all;
+  common_warnings warnings;
+  for (const auto& p : plans) {
+    auto found = p.wants_vectors() ? rank_by_meaning(p, scale) : rank_by_words(p);
+    if (!found) return found.error();
+    if (marks_partial) mark_partial_matches(p, *found);
+    out.summary.total += found->total;
+    out.summary.counts_cut = out.summary.counts_cut || found->is_cut;
+    warnings.add(p.index.text ? request_warnings(p) : std::vector<std::string>{});
+    all.push_back(std::move(*found));
+  }
+  if (!request.distinct.empty() || !request.facets.empty()) count_together(plans, all, out);
+  if (plans.size() == 1) {
+    out.hits = std::move(all.front().hits);
+  } else {
+    std::vector<hit_list> lists;
+    lists.reserve(all.size());
+    for (auto& one : all)
+      lists.push_back(std::move(one.hits));
+    out.hits = merge_hits(plans, lists, page_end(request), !request.distinct.empty());
+  }
+  if (plans.size() == 1 || !out.hits.empty())
+    out.summary.corrections = (out.hits.empty() ? plans.front() : *out.hits.front().plan).query.corrections;
+  out.summary.warnings = warnings.take();
   return out;
 }
 

@@ -50,13 +50,14 @@ public:
 
   /// Does the same, but passes over an alternative such as `cc=x` in `from=x OR cc=x`. An unknown field
   /// there can only make the filter match fewer values.
-  void check_needed_fields(const query_node& tree) {
+  void check_needed_fields(const query_node& tree, const search_request& request) {
+    if (tree.negated && asks_for_patched_field(tree, request)) return;
     if (tree.negated || tree.children.empty()) return check_fields("filter", tree);
     const bool has_known_alternative =
         tree.tag == query_node::type::any_of &&
         std::ranges::any_of(tree.children, [&](const query_node& one) { return knows_fields_of(one); });
     for (const auto& child : tree.children)
-      if (!has_known_alternative || has_negation(child)) check_needed_fields(child);
+      if (!has_known_alternative || has_negation(child)) check_needed_fields(child, request);
   }
 
   /// `colour="red|blue"`, `name="Spi*"` and `year<now`. finds(node): whether a readable value matches.
@@ -121,6 +122,11 @@ void check_filter_syntax(const search_plan& p, warning_list& list, bool with_str
 
 } // namespace
 
+bool asks_for_patched_field(const query_node& node, const search_request& request) {
+  return node.tag == query_node::type::has_field &&
+         std::ranges::count(request.patched_fields, node.field) > 0;
+}
+
 std::string_view advice_for_string(std::string_view text) {
   if (text.find_first_of("|,") != std::string_view::npos)
     return "one of several is written as colour IN [red, blue]";
@@ -131,7 +137,7 @@ std::string_view advice_for_string(std::string_view text) {
 
 std::vector<std::string> filter_mistakes(const search_plan& p) {
   warning_list list{p.known()};
-  list.check_needed_fields(p.filter.tree.value());
+  list.check_needed_fields(p.filter.tree.value(), p.request);
   check_filter_syntax(p, list, false);
   return list.take();
 }
@@ -152,26 +158,6 @@ std::vector<std::string> comparison_warnings(std::span<const search_plan> plans,
   };
   if (first.filter.tree) check("filter: ", *first.filter.tree);
   if (has_query) check("q: ", *first.query.tree);
-  return out;
-}
-
-std::vector<std::string> long_string_warnings(std::span<const search_plan> plans) {
-  std::vector<std::string> out;
-  const auto check = [&](const char* part, const std::string& field, const char* effect) {
-    const auto has_long_strings = [&](const search_plan& p) {
-      return p.index.text && p.known().has_long_strings(field);
-    };
-    if (std::ranges::none_of(plans, has_long_strings)) return;
-    auto warning = std::string{part} + ": strings of more than " + std::to_string(keyword_bytes_max) +
-                   " bytes in " + shown(field) + " are not " + effect;
-    if (std::ranges::count(out, warning) == 0) out.push_back(std::move(warning));
-  };
-  const auto& first = plans.front();
-  for (const auto& key : first.order.asked)
-    if (!key.field.starts_with('@')) check("sort", key.field, "compared");
-  for (const auto& facet : first.request.facets)
-    check("facets", facet.field, "counted");
-  if (!first.request.distinct.empty()) check("distinct", first.request.distinct, "compared");
   return out;
 }
 

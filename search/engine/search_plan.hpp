@@ -25,11 +25,11 @@ struct planned_query {
   std::optional<query_node> all_words;
   /// Plain and hybrid: matches the values in which a whole text equals the query.
   std::optional<query_node> whole;
-  std::vector<query_node> optional_words;     ///< plain: the stop words that a match need not have
   std::vector<search_correction> corrections; ///< plain: the mistyped words, and what replaces them
   /// Plain and hybrid: a value with only some of the words gets a score for them, but they do not make it a
   /// hit.
   bool needs_all_words = false;
+  bool needs_words = false; ///< hybrid: meaning alone makes no value a hit
 };
 
 /// The documents that may be hits. A set that is none excludes no readable document.
@@ -101,8 +101,8 @@ struct ranked_hit {
   const search_plan* plan = nullptr; ///< the plan of the engine that has found this hit
   doc_id doc = 0;
   bool has_vector = false; ///< its vector was compared with the query
-  /// It lacks some words, and so follows other engines' hits that have all. Only merged_search() sets it, in
-  /// a text search without boosts.
+  /// It lacks some words, and so follows other engines' hits that have all. It is set only among several
+  /// engines, in a text search without boosts.
   bool is_partial = false;
   double score = 0;
   double text_score = 0;
@@ -113,6 +113,7 @@ struct ranked_hit {
   /// Its rank among the pinned hits, from 1. It is 0 if the hit is not pinned, or if the first sort key of
   /// the request is not the score.
   std::uint32_t pin = 0;
+  std::uint32_t group = 0; ///< with search_request::distinct: as slot_groups::of(), for all engines alike
   std::vector<sort_value> order_values = {}; ///< for each of planned_order::keys
 };
 using hit_list = std::vector<ranked_hit>;
@@ -128,7 +129,7 @@ struct grouped_matches {
   hit_finder first; ///< ranks any subset of `found`
 };
 
-/// What rank() returns for one engine, or the merged results of several.
+/// What rank() returns.
 struct ranked_result {
   hit_list hits;                        ///< in order, from the very first to the end of the page
   search_result summary;                ///< total, facets, corrections and warnings

@@ -20,9 +20,7 @@ std::string remedy_for_field(const known_fields& known, const std::string& name)
 
 /// Calls check(part, field) for the fields in which the tree looks for words.
 void check_word_fields(std::string_view part, const query_node& tree, const auto& check) {
-  using enum query_node::type;
-  const bool is_text = tree.tag == word || tree.tag == phrase || tree.tag == prefix || tree.tag == fuzzy;
-  if (is_text && !tree.field.empty()) check(part, tree.field);
+  if (matches_words(tree) && !tree.field.empty()) check(part, tree.field);
   for (const auto& child : tree.children)
     check_word_fields(part, child, check);
 }
@@ -52,7 +50,7 @@ std::string invalid_points(const search_context& c, const std::string& field) {
   if (!first) return {};
   return "values with an invalid point in " + quoted_key(field) + ": " + std::to_string(invalid.count()) +
          ", such as " + quoted_key(*first) +
-         R"(; write {"lat": -90 to 90, "lng": -180 to 180}, or a GeoJSON point)";
+         R"(; write {"lat": -90 to 90, "lng": -180 to 180}, "LAT,LNG", or a GeoJSON point)";
 }
 
 } // namespace

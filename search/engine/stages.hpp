@@ -13,8 +13,8 @@
 // 3. present() skips the first 10 hits. For the others it looks up key and value, and highlights "red" and
 //    "sandals". The answer has these hits, the counts, the correction and any warnings.
 //
-// engine::search() calls the stages in turn. For several engines, merged_search() prepares and ranks each,
-// merges their hits, and calls present() once.
+// engine::search() calls the stages in turn. For several engines, merged_search() prepares each, and calls
+// the other stages once.
 //
 // Each stage returns a value, and changes nothing but the workspace. Ranked hits point to their plan, so a
 // plan must not be moved or destroyed until they have been presented.
@@ -33,9 +33,15 @@ using or_refusal = boost::system::result<T, search_result>;
 /// is valid only until the engine changes or the workspace is trimmed.
 /// Precondition: check_search() accepts the request, apart from its limit.
 or_refusal<search_plan> prepare(search_context context);
-/// Finds, scores, orders and counts the hits of one engine, up to the end of the page. Reads no stored value.
-/// `scale` is made from all plans of the search. Refuses only a query vector that the vector index rejects.
-or_refusal<ranked_result> rank(const search_plan& p, const meaning_scale& scale);
+/// A sort would mix the values that are merely similar with those that were asked for. So in a hybrid search
+/// that is sorted by a field, this leaves only the complete matches, if any plan has some. Call it after
+/// prepare(). With search_request::fill, so many are needed.
+void prefer_complete_matches(std::span<search_plan> plans);
+
+/// Finds, scores, orders and counts the hits of all plans together, up to the end of the page. Refuses only a
+/// query vector that the vector index rejects. Precondition: `plans` is not empty.
+or_refusal<ranked_result> rank(std::span<const search_plan> plans);
+
 /// Builds the answer from the ranked hits. It skips the first `offset` of them, and adds keys, values,
 /// highlights, explanations, groups and warnings. The hits may come from any of these plans. Precondition:
 /// `plans` is not empty.

@@ -140,7 +140,7 @@ void typed_query::add_joined(std::span<const typed_token> run, const std::string
   auto term = analyzer_.stem(spelling);
   if (term == run.front().term) return; // "cat s"
   std::vector<query_node> forms;
-  if (index_.contains(term, view_)) {
+  if (index_.contains(term, view_) || index_.contains_number(term, view_)) {
     readings_.push_back({run.front().begin, run.back().end, {term}, {}, respaced_text_weight});
     forms.push_back(leaf_at({}, node_type::word, std::move(term)));
   }

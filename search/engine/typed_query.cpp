@@ -113,7 +113,8 @@ bool typed_query::is_known(const word& w) const {
 
 bool typed_query::has_term_of(const query_node& node) const {
   const auto has = [this](const std::string& term) { return index_.contains(term, view_); };
-  return has(node.text) || (node.tag == type::word && std::ranges::any_of(node.terms, has));
+  return has(node.text) || (node.tag == type::word && (std::ranges::any_of(node.terms, has) ||
+                                                       index_.contains_number(node.text, view_)));
 }
 
 std::vector<std::string> typed_query::other_beginnings(std::string_view beginning) const {

@@ -1,6 +1,7 @@
 #include "search/engine/value_filter.hpp"
 
 #include "search/engine/chosen_fields.hpp"
+#include "search/text/inverted_index.hpp"
 #include "search/words/query_parser.hpp"
 
 #include <variant>
@@ -47,6 +48,8 @@ doc_id value_filter::document_of(const key_value& value, const collection_settin
 bool value_filter::matches(const query_node& filter, const key_value& value,
                            const collection_settings& fields) {
   const auto document = document_of(value, fields);
+  // Only this document's result counts, so the long strings of the other one need not be its own.
+  index_->inverted().set_source({[&](doc_id) -> const blob& { return value.value; }, fields.fields.empty()});
   text_request ask;
   ask.query = &filter;
   return index_->matches(ask).contains(document);

@@ -97,7 +97,7 @@ void count_similar(const search_plan& p, nearest_values& near) {
   const auto& request = p.request;
   const auto& index = *p.vectors;
   const bool is_quick = request.facets.empty() && request.distinct.empty() && request.sort.empty() &&
-                        page_end(request) <= near.hits.size();
+                        page_end(request) <= quick_count.values;
   const auto effort = is_quick ? quick_count : thorough_count;
   const auto vectors = near.candidates.size() * index.vectors() / index.documents();
   // The graph lacks the vectors that wait, and has those that the caller may not read.
@@ -147,15 +147,15 @@ result<nearest_values> find_nearest(const search_plan& p, std::size_t depth, boo
   nearest_values near;
   near.candidates = passing_vectors(p);
   const bool is_narrowed = near.candidates.size() < p.vectors->documents();
-  auto hits = wants_relevant(request)
+  auto hits = wants_relevant(p)
                   ? relevant_range(p)
-                  : nearest_among(p, has_floor(request) ? walk_depth(p, 0) : depth,
-                                  is_narrowed ? &near.candidates : nullptr, estimates && !has_floor(request));
+                  : nearest_among(p, has_floor(p) ? walk_depth(p, 0) : depth,
+                                  is_narrowed ? &near.candidates : nullptr, estimates && !has_floor(p));
   if (!hits) return hits.error();
   if (hits->empty()) return near;
   near.hits = std::move(*hits);
   near.ceiling = near.hits.back().score;
-  if (!has_floor(request) && !wants_relevant(request)) return near;
+  if (!has_floor(p) && !wants_relevant(p)) return near;
   near.floor = request.auto_similarity
                    ? estimated_floor(p).value_or(-HUGE_VAL)
                    : request.min_similarity.value_or((near.hits.front().score + near.ceiling) / 2);

@@ -12,14 +12,18 @@ namespace troupe::search {
 /// of this many nearest values.
 inline constexpr std::size_t relevant_depth = 1'000;
 
-/// Returns whether the request asks for a minimum similarity (a "floor"), explicit or automatic.
-inline bool has_floor(const search_request& request) {
-  return request.min_similarity || request.auto_similarity;
+/// Returns whether the request asks for a minimum similarity (a "floor"), explicit or automatic,
+/// and that decides about hits.
+inline bool has_floor(const search_plan& p) {
+  return (p.request.min_similarity || p.request.auto_similarity) && !p.query.needs_words;
 }
-/// Returns whether the floor is derived from the range of the similarities; see relevant_depth. Sorting
-/// implies that, and has_floor() overrides it.
-inline bool wants_relevant(const search_request& request) {
-  return (request.relevant || request.relevant_after_filter || !request.sort.empty()) && !has_floor(request);
+/// Returns whether the floor is derived from the range of the similarities; see relevant_depth. Without one,
+/// every value with a vector would be sorted or counted. has_floor() overrides it.
+inline bool wants_relevant(const search_plan& p) {
+  const auto& request = p.request;
+  const bool is_default = !request.sort.empty() || !request.facets.empty();
+  return (request.relevant.value_or(is_default) || request.relevant_after_filter) && !has_floor(p) &&
+         !p.query.needs_words;
 }
 
 struct nearest_values {

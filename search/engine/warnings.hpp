@@ -14,18 +14,18 @@ std::vector<std::string> request_warnings(const search_plan& p);
 /// needs an unknown field, or takes years for Unix times. Precondition:
 /// the plan has a filter.
 std::vector<std::string> filter_mistakes(const search_plan& p);
+/// Returns whether the node is `has:` for a field that the change sets. A patch that adds a field naturally
+/// asks for the values that lack it, before any value has it.
+bool asks_for_patched_field(const query_node& node, const search_request& request);
+
 /// Returns advice for a compared string that looks like the syntax of another query language, such as
 /// `red|blue` or `Spi*`, or that begins with a quotation mark. Returns an empty text for other strings.
 std::string_view advice_for_string(std::string_view text);
 /// Warns of comparisons, in the filter or in a query that is not plain, that spell a value differently from
 /// the data of all these engines; see misspelt_comparisons(). Precondition: `plans` is not empty.
 std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing);
-/// Warns of each field of `sort`, `facets` and `distinct` in which any of these engines has strings that are
-/// too long to be compared, because the search passes over them. Precondition: `plans` is not empty.
-std::vector<std::string> long_string_warnings(std::span<const search_plan> plans);
-/// Warns where the hits are not those that the words suggest: partial matches are sorted among complete ones,
-/// some matches lack a stop word, or only a filter would find what was typed. Also warns of a filter that
-/// finds nothing because of leading zeros. Precondition: `plans` is not empty.
+/// Gives a hint where only a filter would find what was typed, or where a filter finds nothing because of
+/// leading zeros. Precondition: `plans` is not empty.
 std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool found_nothing);
 /// Returns warnings where the settings of the plan's collection defeat the search, such as a field whose
 /// words are not searched, or invalid points. Each names the collection, and is reported even if only one

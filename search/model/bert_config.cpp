@@ -106,9 +106,16 @@ void read_bert_prompts(const model_reader& files, bert_config& c) {
   if (!text && text.error().code == errc::not_found) return;
   const auto root = text ? parse_model_json(*text) : text.error();
   if (!root) return c.ignored.push_back(file + " is ignored: " + root.error().detail);
-  if (const auto* prompts = json_at(*root, {"prompts"}).if_object())
-    for (const auto& prompt : *prompts)
-      if (!json_text(prompt.value()).empty()) c.prompts.emplace_back(prompt.key(), json_text(prompt.value()));
+  // As sentence-transformers does, it takes the first of these names that has a prompt, or else the default.
+  const auto prompt_for = [&](std::initializer_list<std::string_view> names) {
+    for (const auto name : names)
+      if (const auto& prompt = json_at(*root, {"prompts", name}); prompt.is_string())
+        return std::string{json_text(prompt)};
+    return std::string{
+        json_text(json_at(*root, {"prompts", json_text(json_at(*root, {"default_prompt_name"}))}))};
+  };
+  c.query_prompt = prompt_for({"query"});
+  c.document_prompt = prompt_for({"document", "passage", "corpus"});
   if (const auto& metric = json_at(*root, {"similarity_fn_name"});
       metric.is_string() && json_text(metric) != "cosine")
     c.ignored.push_back(file + ": similarity_fn_name " + json_shown(metric) +
@@ -166,19 +173,6 @@ result<bert_config> bert_config::read(const model_reader& files) {
     config.ignored.emplace_back(
         "2_Pooling/config.json is ignored; only 1_Pooling/config.json says how tokens are pooled");
   return config;
-}
-
-std::vector<std::string> bert_config::warnings(std::string_view query_prefix,
-                                               std::string_view document_prefix) const {
-  auto out = ignored;
-  for (const auto& [name, text] : prompts)
-    if (text != query_prefix && text != document_prefix)
-      out.push_back("config_sentence_transformers.json: prompts has " +
-                    json_shown(boost::json::string{name}) +
-                    ", which is ignored; to use it, set [embedding] " +
-                    (name.find("query") != std::string::npos ? "query_prefix" : "document_prefix") + " = " +
-                    boost::json::serialize(boost::json::string_view{text}));
-  return out;
 }
 
 void bert_config::add_to(fingerprint& identity) const {

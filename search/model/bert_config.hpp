@@ -42,18 +42,15 @@ struct bert_config {
   /// A message for each setting that the files ask for and this implementation ignores. These are no errors,
   /// since stored vectors were made that way.
   std::vector<std::string> ignored;
-  /// The name and text of each prompt that the files define. Prompts are ignored too.
-  std::vector<std::pair<std::string, std::string>> prompts;
-
-  /// Returns the messages of `ignored`, and one for each prompt whose text is neither of these configured
-  /// prefixes. Each names its file.
-  std::vector<std::string> warnings(std::string_view query_prefix, std::string_view document_prefix) const;
+  // The prompts that the files define, with which the model was trained; empty: there is none.
+  std::string query_prompt;
+  std::string document_prompt;
 
   /// Reads config.json and, where they exist, modules.json, 1_Pooling/config.json, sentence_bert_config.json
   /// and tokenizer_config.json. Returns errc::invalid_argument for a model that is not supported, and
   /// errc::not_found if config.json is missing, or the file of a pooling that modules.json lists. A file that
   /// is unreadable, damaged or too large is an error too. Every error names its file.
-  /// config_sentence_transformers.json is read only for warnings, and never causes an error.
+  /// config_sentence_transformers.json never causes an error.
   static result<bert_config> read(const model_reader& files);
   /// Adds the settings that the vectors depend on to the model's fingerprint. Tokenizer and tensors add their
   /// own.

@@ -176,13 +176,14 @@ token_ids bert_model::tokens_of(const std::string& prefix, std::string_view pass
 
 embedded_batch bert_model::embed_all(std::span<const std::string> texts, const embed_terms& terms) {
   const bool is_query = terms.role == text_role::query;
-  const auto& prefix = is_query ? prefixes_.query : prefixes_.document;
+  const auto& prefixes = terms.prefixes ? *terms.prefixes : prefixes_;
+  const auto& prefix = is_query ? prefixes.query : prefixes.document;
   embedded_batch out;
   out.texts.assign(texts.size(), error{errc::invalid_argument, "the text has no words to embed"});
   passage_batch batch{network_, dimension(), terms, out.texts};
   for (std::size_t i = 0; i < texts.size(); ++i) {
     const auto part = [&](passage p) { return std::string_view{texts[i]}.substr(p.begin, p.end - p.begin); };
-    auto passages = data_->passages_of(texts[i], prefix, is_query ? 1 : limits::passages_max);
+    auto passages = data_->passages_of(texts[i], prefix, is_query ? 1 : terms.passages_max);
     std::erase_if(passages, [&](passage p) { return pieces(part(p)) == 0; });
     if (passages.empty()) continue;
     out.texts[i] = passage_vectors{passages, {}};

@@ -40,13 +40,6 @@ struct bert_model_data {
                                    std::size_t measured_bytes_max = SIZE_MAX) const;
 };
 
-/// The texts that are put in front of each query and each passage of a document, for models that were trained
-/// so.
-struct text_prefixes {
-  std::string query;
-  std::string document;
-};
-
 /// Maps texts to unit vectors. A text with more tokens than the model takes gets one for each passage. Each
 /// instance is used by one thread at a time.
 class bert_model final : public embedder {
@@ -60,7 +53,7 @@ public:
   std::uint32_t dimension() const override { return data_->config.width; }
   /// Embeds the texts as queries if `terms.role` is `query`, and otherwise as documents, each passage with
   /// the prefix of that role. Of a query only the first passage is embedded, and of a document the first
-  /// limits::passages_max; passages without tokens are then dropped. Each text has a result of its own:
+  /// `terms.passages_max`; passages without tokens are then dropped. Each text has a result of its own:
   /// errc::invalid_argument if no passage remains, errc::unavailable if the time was over before one of its
   /// passages began, and errc::io_error if a vector is not finite.
   embedded_batch embed_all(std::span<const std::string> texts, const embed_terms& terms) override;

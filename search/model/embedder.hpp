@@ -4,11 +4,13 @@
 // providers.
 
 #include "base/result.hpp"
+#include "command/limits.hpp"
 #include "command/vectors.hpp"
 
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,12 +25,22 @@ enum class text_role : std::uint8_t {
   stored, ///< committed values, each with an outcome of its own
 };
 
+/// The texts that are put in front of each query and each passage of a document, for models that were trained
+/// so.
+struct text_prefixes {
+  std::string query;
+  std::string document;
+};
+
 struct embed_terms {
   text_role role = text_role::write;
   /// Milliseconds for which the vectors are still wanted. May fall to 0 at any time.
   std::function<std::int64_t()> time_left_ms = [] { return std::numeric_limits<std::int64_t>::max(); };
   /// Until then a request may outlive its time: a server may stop loading its model if the caller hangs up.
   std::function<bool()> is_stopping = [] { return false; };
+  std::uint32_t passages_max = limits::passages_max; ///< of each text; the rest of it is left out
+  /// For a built-in model, in place of those that it was made with.
+  std::optional<text_prefixes> prefixes = {};
 };
 
 struct embedded_batch {

@@ -48,6 +48,16 @@ field_types field_values::types_of(const std::string& field) {
 
 bool field_values::has_string(const std::string& field, std::string_view text) const {
   return std::ranges::any_of(sources_, [&](const source& from) {
+    if (const auto f = from.index->fields().find(field); f && text.size() > keyword_bytes_max) {
+      query_node equal;
+      equal.tag = query_node::type::keyword;
+      equal.field = field;
+      equal.text = text;
+      slot_set found(from.index->slots().end());
+      from.index->columns().matches(from.index->slots(), pacing_, *f, equal, found);
+      if (from.among != nullptr) found.intersect(*from.among);
+      return found.count() > 0;
+    }
     const auto id = from.index->columns().find_keyword(text);
     const auto column = id != term_dictionary::none ? from.column(field) : nullptr;
     return column && any_fact(column->keywords.slots, pacing_, [&](std::size_t i) {
@@ -75,6 +85,22 @@ field_values::find_string(const std::string& field, std::size_t most,
       return found || --most == 0;
     };
     if (column && any_fact(column->keywords.slots, pacing_, ends)) break;
+  }
+  return found;
+}
+
+std::optional<json_number> field_values::find_number(const std::string& field, bool (*fits)(double)) const {
+  std::optional<json_number> found;
+  for (const auto& from : sources_) {
+    const auto has_one = [&](const auto& facts) {
+      return any_fact(facts.slots, pacing_, [&](std::size_t i) {
+        const json_number number{facts.values[i]};
+        if (fits(number.nearest) && is_slot_among(*from.index, from.among, facts.slots[i])) found = number;
+        return found.has_value();
+      });
+    };
+    const auto column = from.column(field);
+    if (column && (has_one(column->numbers) || has_one(column->large_numbers))) break;
   }
   return found;
 }

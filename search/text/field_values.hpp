@@ -27,14 +27,15 @@ public:
   /// Returns whether any of the documents has a number, a boolean or a string in exactly this field. Null and
   /// objects do not count.
   bool has_field(const std::string& field) { return types_of(field) != field_types{}; }
-  /// Returns whether any of the documents has exactly this string in the field. Strings of more than
-  /// keyword_bytes_max bytes are never found.
+  /// Returns whether any of the documents has exactly this string in the field.
   bool has_string(const std::string& field, std::string_view text) const;
   /// Returns the first string of the field for which `fits` holds, or nothing. Gives up, and returns nothing,
   /// after `most` calls of `fits`; `most` must not be 0. Repeated strings are mostly skipped, but `fits` may
   /// get one again. It never gets a string of more than keyword_bytes_max bytes.
   std::optional<std::string> find_string(const std::string& field, std::size_t most,
                                          const std::function<bool(std::string_view)>& fits) const;
+  /// Returns the first number of the field for which `fits` holds, or nothing.
+  std::optional<json_number> find_number(const std::string& field, bool (*fits)(double)) const;
 
 private:
   struct source {

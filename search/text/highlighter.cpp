@@ -181,7 +181,7 @@ search_snippet make_snippet(const text_part& part, const std::vector<token>& wor
     inner.end = inner.begin + cut_utf8(text.substr(inner.begin, inner.end - inner.begin), bytes).size();
   const auto outer = widen(text, words, inner, bytes);
   search_snippet out;
-  out.field = part.field;
+  out.field = part.field.view();
   if (outer.begin > 0) out.text = left_out;
   const auto shift = out.text.size();
   out.text.append(text.substr(outer.begin, outer.end - outer.begin));
@@ -253,9 +253,9 @@ std::vector<search_snippet> highlight(const extracted& d, const query_node& q, a
   std::vector<token> tokens;
   tokens.reserve(32); // a sentence; growing moves the strings of every token
   std::size_t left = settings.text_bytes_max;
-  const std::string* field = nullptr;
+  const field_path* field = nullptr;
   for (const auto& part : d.texts) {
-    if (!field || *field != part.field) here.emplace(leaves, part.field);
+    if (!field || *field != part.field) here.emplace(leaves, part.field.view());
     field = &part.field;
     const auto text = cut_utf8(part.text, left);
     left -= text.size();

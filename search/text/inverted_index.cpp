@@ -24,7 +24,7 @@ void sort_unique(Numbers& numbers) {
 }
 
 auto order_of(const field_fact& f) {
-  return std::tie(f.field, f.tag, f.number, f.keyword);
+  return std::tuple{f.field.view(), f.tag, f.number, std::string_view{f.keyword}};
 }
 
 } // namespace
@@ -95,7 +95,7 @@ void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, cons
     keyword_bytes += sorted[i]->keyword.size();
     if (!sorted[i]->keyword.empty()) columns_.prefetch(sorted[i]->keyword);
     if (i == 0 || sorted[i]->field != sorted[i - 1]->field)
-      columns.push_back(fields_.acquire(sorted[i]->field));
+      columns.push_back(fields_.acquire(sorted[i]->field.view()));
     column_of.push_back(columns.back());
   }
   write_record(columns);

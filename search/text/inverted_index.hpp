@@ -126,6 +126,7 @@ public:
   }
   const field_names& fields() const { return fields_; }
   const field_columns& columns() const { return columns_; }
+  void set_source(column_source source) { columns_.set_source(std::move(source)); }
   /// Calls use(field, words) for each text field of a document.
   template <class Use>
   void each_field(slot_t s, Use use) const {

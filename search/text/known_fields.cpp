@@ -38,12 +38,6 @@ field_types known_fields::types_of(std::string_view name) const {
   return types_of_field(index_, visible_, name);
 }
 
-bool known_fields::has_long_strings(std::string_view name) const {
-  // Types that are given as known are not looked for, which spares a pass over the field's other values.
-  const field_types others{.number = true, .boolean = true, .string = true};
-  return types_of_field(index_, visible_, name, {}, others).text;
-}
-
 std::string known_fields::problem_of_boosted(const std::string& name) const {
   if (!contains(name) || types_of(name).number) return {};
   return "no value has a number in " + quoted_key(name) + "; write a condition, such as in_stock=true^2";

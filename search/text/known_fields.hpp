@@ -21,9 +21,6 @@ public:
   bool contains(std::string_view name) const;
   /// Returns whether a document has this field or one inside it, such as "author.name" for "author".
   bool contains_path(const std::string& name) const;
-  /// Returns whether a document has a string in this field that is too long to be compared: over
-  /// keyword_bytes_max bytes.
-  bool has_long_strings(std::string_view name) const;
   /// Returns a warning if documents have this field but none has a number in it, so that a boost by it has no
   /// effect. Otherwise returns an empty text.
   std::string problem_of_boosted(const std::string& name) const;

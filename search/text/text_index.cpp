@@ -92,7 +92,9 @@ result<text_index> text_index::make(const text_settings& settings, std::shared_p
 }
 
 text_index text_index::empty_like() const {
-  return text_index(std::make_unique<impl>(impl_->settings, impl_->words));
+  text_index empty{std::make_unique<impl>(impl_->settings, impl_->words)};
+  empty.inverted().set_source(inverted().columns().source());
+  return empty;
 }
 
 text_index::text_index(std::unique_ptr<impl> parts) : impl_(std::move(parts)) {}
@@ -113,7 +115,8 @@ void text_index::put(doc_id d, const extracted& content, const blob& value, cons
     }
     if (!numbers.empty()) std::ranges::stable_sort(tokens, {}, &token::position);
     impl_->index.add_part(
-        part.field, tokens, [&](std::string_view word) { return impl_->words->stem(word); }, part.is_number);
+        part.field.view(), tokens, [&](std::string_view word) { return impl_->words->stem(word); },
+        part.is_number);
   }
   impl_->index.commit(d, content.facts, value, replaced);
   if (tokens.capacity() > impl_->index.scratch_kept()) tokens = std::vector<token>{};
@@ -157,6 +160,11 @@ inverted_index& text_index::inverted() {
 
 bool text_index::contains(std::string_view term, const index_view* view) const {
   return impl_->or_all(view).find_term(term) != no_term;
+}
+
+bool text_index::contains_number(std::string_view word, const index_view* view) const {
+  const auto found = find_large_number(impl_->or_all(view), word, {});
+  return found && found->count() > 0;
 }
 
 bool text_index::contains_beginning(std::string_view beginning, const index_view* view) const {
@@ -204,7 +212,9 @@ similar_words text_index::nearest_beginning(std::string_view beginning, std::siz
 
 std::vector<facet_value> text_index::facets(std::string_view field, const doc_set& over,
                                             std::size_t limit) const {
-  return count_facet(impl_->index, {}, field, slots_of(over, impl_->index.slots()), limit).values;
+  const auto among = slots_of(over, impl_->index.slots());
+  const counted_slots counted{&impl_->index, &among};
+  return count_facet({&counted, 1}, {}, field, limit).values;
 }
 
 std::vector<std::vector<score_addend>> text_index::explain(const text_request& ask,

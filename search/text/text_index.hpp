@@ -72,7 +72,7 @@ public:
   /// errc::invalid_argument: an unknown language. `words`: an analyzer with these settings that other indexes
   /// of this thread use too; null: the index gets its own.
   static result<text_index> make(const text_settings& settings, std::shared_ptr<analyzer> words = {});
-  /// An index with the same settings and analyzer, and no documents.
+  /// An index with the same settings, analyzer and column_source, and no documents.
   text_index empty_like() const;
   text_index(text_index&&) noexcept;
   text_index& operator=(text_index&&) noexcept;
@@ -103,6 +103,8 @@ public:
   bool matches_at_least(const text_request& ask, std::size_t count) const;
   /// Whether a document has this term, or a word that begins so.
   bool contains(std::string_view term, const index_view* view = nullptr) const;
+  /// Whether a document has the large number that this word spells; see column_source.
+  bool contains_number(std::string_view word, const index_view* view = nullptr) const;
   bool contains_beginning(std::string_view beginning, const index_view* view = nullptr) const;
   /// Whether more than half of the documents have this term.
   bool is_common(std::string_view term, const index_view* view = nullptr) const;

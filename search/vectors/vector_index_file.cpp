@@ -44,8 +44,8 @@ void vector_index::write(block_writer& out) const {
     if (!i.known(d)) continue;
     positions[d] = position++;
     out.value(d);
-    out.value(static_cast<std::uint8_t>(i.docs[d].passages));
-    out.value(static_cast<std::uint8_t>(i.docs[d].linked));
+    out.small_count(i.docs[d].passages);
+    out.small_count(i.docs[d].linked);
   }
   i.places.write(out);
   std::vector<float> numbers(i.floats);
@@ -88,8 +88,8 @@ void vector_index::impl::read_documents(block_reader& in, std::span<const doc_id
   std::uint64_t least = 0;
   for (std::uint32_t place = 0; place < count && !in.failed(); ++place) {
     doc_id saved = in.value<std::uint32_t>();
-    auto passages = in.value<std::uint8_t>();
-    auto linked = in.value<std::uint8_t>();
+    auto passages = in.small_count();
+    auto linked = in.small_count();
     auto d = renamed.empty() ? saved : renamed[place];
     if (saved < least || passages < 1 || passages > limits::passages_max || linked > passages ||
         d == no_doc || (renamed.empty() && d > std::uint64_t{1} << 20 && d / sparseness_max > count))

@@ -54,7 +54,7 @@ std::string scientific(double number) {
 /// Returns `colour IN [red, blue]` for the comparison `colour=red,blue`.
 std::string as_list(const query_node& read) {
   std::string values;
-  for (const auto part : absl::StrSplit(read.text, absl::ByAnyChar{",|;"}, absl::SkipEmpty{})) {
+  for (const auto part : absl::StrSplit(read.text, absl::ByAnyChar{",|;[]{}"}, absl::SkipEmpty{})) {
     const std::string one{part};
     values += (values.empty() ? "" : ", ") + (is_json_number(one) ? one : operand_text({one}));
   }
@@ -97,7 +97,9 @@ std::optional<query_problem> ambiguous_value(const query_node& read, const lexem
   if (text.find('*') != text.npos || text.ends_with("~1") || text.ends_with("~2"))
     return problem("A comparison has no patterns. Write name:begin* or name:word~1 for words in a field, "
                    "has:name for any value");
-  if (text.find_first_of(",|") != text.npos || text.ends_with(';'))
+  if (text.starts_with('[') || text.starts_with('{'))
+    return problem("A list follows IN or NOT IN. Write " + as_list(read));
+  if (text.find_first_of(",|;") != text.npos)
     return problem("This value has a separator. Write " + as_list(read) + " for a list");
   return std::nullopt;
 }

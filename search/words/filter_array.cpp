@@ -77,7 +77,7 @@ private:
     in_.skip_space();
     const auto place = in_.quoted();
     json_string decoded;
-    if (!place || !scan_json(text_.substr(place->begin, place->end - place->begin), {}, decoded))
+    if (!place || !scan_json(text_.substr(place->begin, place->end - place->begin), decoded))
       return no_array();
     auto split = split_filter(decoded.text, usage_);
     if (auto* wrong = std::get_if<query_problem>(&split))

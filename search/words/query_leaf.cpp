@@ -167,7 +167,11 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
   const bool ordered = node.op != comparison::equal && node.op != comparison::not_equal;
   const bool bare = value.tag == lexeme::type::word || value.loose;
   if (bare && is_json_number(value.text)) {
-    const auto number = parse_json_number(value.text);
+    // A whole number stays exact, also where it is written as 9007199254740993.0.
+    const std::string_view text = value.text;
+    const auto last_digit = text.find_last_not_of('0');
+    const bool has_zero_fraction = last_digit != std::string_view::npos && text[last_digit] == '.';
+    const auto number = parse_json_number(has_zero_fraction ? text.substr(0, last_digit) : text);
     // The digits of a long code in quotation marks are no rounded number.
     const bool may_be_code = !ordered && (node.quoted || value.implied);
     if (number && (!may_be_code || keeps_its_digits(value.text))) {
@@ -201,10 +205,6 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
     return node;
   }
   node.text = to_nfc(value.text);
-  if (node.text.size() > keyword_bytes_max)
-    return problem("Only strings of at most " + std::to_string(keyword_bytes_max) +
-                       " bytes can be compared; this one has " + std::to_string(node.text.size()) + ".",
-                   value.begin, value.end);
   return node;
 }
 

@@ -17,9 +17,12 @@ const access_role& admin_role() {
   return role;
 }
 
+[[gnu::noinline]] access_rights rights_of_admin() {
+  return {{}, {}, key_ranges{admin_role().read}, key_ranges{admin_role().write}, admin_role().cluster};
+}
+
 const access_rights& all_rights() {
-  static const access_rights rights{
-      {}, {}, key_ranges{admin_role().read}, key_ranges{admin_role().write}, admin_role().cluster};
+  static const auto rights = rights_of_admin();
   return rights;
 }
 

@@ -14,20 +14,20 @@ namespace {
 class embedded_strings {
 public:
   /// For each field its strings, each after its length. Nothing for what is no JSON.
-  static std::optional<std::vector<std::string>> of(std::string_view json,
-                                                    std::span<const std::string> fields) {
-    embedded_strings reader{json, fields};
+  static std::optional<std::vector<std::string>>
+  of(std::string_view json, std::span<const std::string> fields, feature_level level) {
+    embedded_strings reader{json, fields, level};
     reader.read(depth_max);
     if (!reader.in_.finish()) return std::nullopt;
     return std::move(reader.found_);
   }
 
 private:
-  /// What lies deeper is not embedded.
+  /// What lies deeper is compared by its bytes. Below levels::whole_embeddings it is not embedded.
   static constexpr std::size_t depth_max = 64;
 
-  embedded_strings(std::string_view json, std::span<const std::string> fields)
-      : in_(json), fields_(fields), found_(std::max<std::size_t>(fields.size(), 1)) {}
+  embedded_strings(std::string_view json, std::span<const std::string> fields, feature_level level)
+      : in_(json), fields_(fields), level_(level), found_(std::max<std::size_t>(fields.size(), 1)) {}
 
   void read(std::size_t depth_left) {
     in_.blanks();
@@ -44,6 +44,8 @@ private:
       });
     } else if (const auto passed = in_.value(); !in_.failed() && passed.starts_with('"')) {
       add(passed);
+    } else if (level_ >= levels::whole_embeddings && (passed.starts_with('{') || passed.starts_with('['))) {
+      found_.front().append(passed);
     }
     in_.blanks();
   }
@@ -58,16 +60,18 @@ private:
 
   json_cursor in_;
   std::span<const std::string> fields_;
+  feature_level level_;
   std::vector<std::string> found_;
   std::string path_; ///< with a dot before each name
 };
 
 } // namespace
 
-bool same_embedded_text(std::string_view a, std::string_view b, std::span<const std::string> fields) {
+bool same_embedded_text(std::string_view a, std::string_view b, std::span<const std::string> fields,
+                        feature_level level) {
   if (a == b) return true;
-  const auto strings = embedded_strings::of(a, fields);
-  return strings && strings == embedded_strings::of(b, fields);
+  const auto strings = embedded_strings::of(a, fields, level);
+  return strings && strings == embedded_strings::of(b, fields, level);
 }
 
 } // namespace troupe::storage

@@ -129,7 +129,7 @@ void embedding_table::set(model_id id, embedding_model model, const key_space& k
     return;
   }
   if (model == state_.model) return;
-  state_ = {id, std::move(model)};
+  const auto former = std::exchange(state_, {id, std::move(model)}).model;
   auto& old = *dropped_.emplace_back(std::exchange(content_, std::make_unique<content>()));
   // Collections with a model of their own keep all that they have.
   std::swap(content_->dropped, old.dropped);
@@ -147,6 +147,15 @@ void embedding_table::set(model_id id, embedding_model model, const key_space& k
     };
     take(old.stored, content_->stored);
     take(old.retired, content_->retired);
+  }
+  // A snapshot that is being written needs them: whether a put is refused depends on a client's vector.
+  if (former.clients_make_vectors() && keys.read_views() > 0) {
+    const auto keep = [&](const embedding_slot& slot) {
+      content_->dropped.insert(dropped_slot{
+          {compact_key{slot.key.view()}, slot.what, slot.since}, index_t{id.value}, former.dimension});
+    };
+    std::ranges::for_each(old.retired, keep);
+    std::ranges::for_each(old.stored, keep);
   }
   if (!state_.model.nodes_make_vectors()) return;
   std::vector<pending_slot> all;
@@ -337,10 +346,14 @@ bool embedding_table::put_embedding(std::string_view key, revision_t mod_revisio
   return valid;
 }
 
-void embedding_table::retry() {
+void embedding_table::retry(bool also_cut) {
   ++retries_;
-  absl::erase_if(content_->stored, [this](const embedding_slot& slot) {
-    if (embedded(slot.what.outcome) || !model_of(slot.key.view()).nodes_make_vectors()) return false;
+  absl::erase_if(content_->stored, [&](const embedding_slot& slot) {
+    if (embedded(slot.what.outcome) && !also_cut) return false;
+    const auto& model = model_of(slot.key.view());
+    const auto cut_bytes = encoded_vectors_size(limits::few_passages_max, model.dimension);
+    if (!model.nodes_make_vectors() || (embedded(slot.what.outcome) && slot.what.vectors.size() != cut_bytes))
+      return false;
     add_pending(slot.key.view(), slot.what.mod_revision);
     bytes_ -= charge(slot.what);
     return true;

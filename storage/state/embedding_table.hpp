@@ -69,8 +69,9 @@ public:
   /// do not have the model's dimension; the value is then stored as failed.
   bool put_embedding(std::string_view key, revision_t mod_revision, embedding_outcome outcome, blob vectors);
   /// The values that have a stored embedding without vectors wait again, if the nodes make them. Takes time
-  /// proportional to the number of stored embeddings.
-  void retry();
+  /// proportional to the number of stored embeddings. `also_cut`: so do those with limits::few_passages_max
+  /// passages, whose text may go on.
+  void retry(bool also_cut = false);
   /// Calls of retry(), which snapshots do not have.
   std::uint64_t retries() const { return retries_; }
 

@@ -220,15 +220,17 @@ void add_vectors(const state_parts& state, const query& q, query_result& answer)
   const auto* range = std::get_if<range_query>(&q);
   std::size_t bytes = 0;
   for (const auto& item : answer.items) {
-    const auto* stored = state.embedding->find(item.key, item.mod_revision);
+    const auto& model = state.embedding->model_of(item.key);
+    const bool is_wanted = range && range->only_client_vectors ? model.clients_make_vectors()
+                                                               : model.provider != embedding_provider::none;
+    const auto* stored = is_wanted ? state.embedding->find(item.key, item.mod_revision) : nullptr;
     bytes += item.key.size() + item.value.size() + (stored ? stored->vectors.size() : 0);
     if (range && !answer.vectors.empty() && bytes > range->bytes_max) break;
     const auto* newest = state.keys->find(item.key);
     const bool is_newest = newest && newest->mod_revision == item.mod_revision;
     auto& shown = answer.vectors.emplace_back();
     if (stored) shown.vectors = stored->vectors;
-    const auto& model = state.embedding->model_of(item.key);
-    shown.superseded = !stored && !is_newest && model.provider != embedding_provider::none;
+    shown.superseded = !stored && !is_newest && is_wanted;
     shown.from_client = !shown.vectors.empty() && model.clients_make_vectors();
   }
   answer.more = answer.more || answer.vectors.size() < answer.items.size();

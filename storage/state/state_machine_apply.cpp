@@ -194,7 +194,12 @@ command_result state_parts::apply(const access_change& changed, caller_id author
   return answer(outcome::applied);
 }
 
-command_result state_parts::apply(const collection_change& changed, caller_id author) {
+command_result state_parts::apply(collection_change changed, caller_id author) {
+  if (level >= levels::lossless_writes) {
+    auto verdict = embedding->collections().complete(changed, embedding->state().model);
+    verdict.revision = keys->revision();
+    if (verdict.code != outcome::applied) return verdict;
+  }
   const auto code = embedding->change_collections(changed, index, *keys);
   if (embedding->collections().version() == index)
     audit = "by=" + access.name_of(author) + " " + describe(changed);
@@ -211,6 +216,7 @@ void state_parts::set_level(feature_level next, bool held, caller_id author) {
   // Below that level, snapshots have no summary, so the nodes have different ones.
   if (level < levels::compaction_records && next >= levels::compaction_records)
     keys->deletions() = deletion_summary{keys->revision()};
+  if (level < levels::whole_embeddings && next >= levels::whole_embeddings) embedding->retry(true);
   level = next;
   level_held = held;
   audit = "by=" + access.name_of(author) + " the feature level is " + std::to_string(level) +

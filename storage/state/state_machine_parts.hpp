@@ -76,7 +76,7 @@ private:
   command_result apply_idempotent(command& c, const access_rights& rights);
   command_result execute(command& c, const access_rights& rights);
   command_result apply(const access_change& change, caller_id author);
-  command_result apply(const collection_change& change, caller_id author);
+  command_result apply(collection_change changed, caller_id author);
   void set_level(feature_level next, bool held, caller_id author);
   // state_machine_ends.cpp
   std::size_t remove_ended(end_mark from, end_mark to, std::size_t keys_max, std::size_t bytes_max);

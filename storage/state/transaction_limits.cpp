@@ -37,8 +37,10 @@ std::optional<key_value> transaction_limits::value_for_result(std::string_view k
   return value;
 }
 
-void transaction_limits::refuse(outcome why) {
-  if (rank_of(why) > rank_of(refusal_)) refusal_ = why;
+void transaction_limits::refuse(outcome why, std::string cause) {
+  if (rank_of(why) <= rank_of(refusal_)) return;
+  refusal_ = why;
+  cause_ = std::move(cause);
 }
 
 bool transaction_limits::is_decided() const {

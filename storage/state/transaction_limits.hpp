@@ -18,6 +18,7 @@ public:
       : is_rich_(is_rich), level_(level), budget_(budget) {}
 
   bool is_rich() const { return is_rich_; }
+  feature_level level() const { return level_; }
   /// The transaction is refused when it is exceeded.
   scan_budget& budget() { return budget_; }
   /// The value for a result; nothing if `v` is null, or if the results are too large by now. That refuses a
@@ -27,7 +28,9 @@ public:
 
   /// The transaction will have no effect. The remaining operations still run unless is_decided(), because of
   /// several refusals the one of the highest rank wins, and the first only among equals.
-  void refuse(outcome why);
+  void refuse(outcome why, std::string cause = {});
+  /// Returns command_result::cause for the verdict.
+  const std::string& cause() const { return cause_; }
   bool is_decided() const;
   /// Returns the refusal, or outcome::applied, after the last operation.
   outcome verdict();
@@ -38,6 +41,7 @@ private:
   scan_budget budget_;
   std::size_t result_bytes_ = 0;
   outcome refusal_ = outcome::applied;
+  std::string cause_;
 };
 
 } // namespace troupe::storage

@@ -25,14 +25,23 @@ std::uint64_t number_of(const version* v, compare_target target) {
   case compare_target::version: return v->number();
   case compare_target::exists: return 1;
   case compare_target::lease: return v->end().lease().value;
-  case compare_target::value: break;
+  case compare_target::value:
+  case compare_target::number: break;
   }
   return 0;
+}
+
+bool holds_for_number(const version* v, const compare& c) {
+  if (v == nullptr || v->value.size() > decimal::bytes_max) return false;
+  const auto stored = decimal::read(v->value.loaded().view());
+  const auto operand = decimal::read(c.value.view());
+  return stored && operand && satisfies(stored->compare_to(*operand), c.op);
 }
 
 /// `v` is null for an absent key.
 bool holds_for(const version* v, const compare& c) {
   if (v == nullptr && c.must_exist) return false;
+  if (c.target == compare_target::number) return holds_for_number(v, c);
   if (c.target != compare_target::value) return satisfies(number_of(v, c.target) <=> c.number, c.op);
   if (v == nullptr) return c.op == compare_op::not_equal;
   return satisfies(v->value.loaded().view() <=> c.value.view(), c.op);
@@ -48,7 +57,8 @@ std::optional<bool> compare_scan::advance(const key_space& keys, scan_budget& bu
   }
   if (!cursor_) cursor_.emplace(c.footprint().keys, at_, false);
   const auto test = [&](std::string_view, const version& v) {
-    const auto compared = std::min(c.value.size(), v.value.size());
+    const auto compared = c.target == compare_target::number ? 2 * decimal::bytes_max
+                                                             : std::min(c.value.size(), v.value.size());
     step.spend(static_cast<work_t>(compared / 8));
     all_hold_ = holds_for(&v, c);
     return *all_hold_ && budget.spend_bytes(compared);

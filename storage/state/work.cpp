@@ -99,14 +99,19 @@ private:
   void add(const one_of<set_embedding, retry_embeddings, collection_change> auto&) {
     if (has_state()) sum_ += work_times(1 + state_->keys->keys(), work::of_write);
   }
+  /// The raise to levels::whole_embeddings visits every stored embedding.
+  void add(const raise_feature_level& /*raise*/) {
+    sum_ += work::of_write;
+    if (has_model_ && has_state()) sum_ += work_times(state_->keys->keys(), work::of_write);
+  }
   /// It may visit every lease with its keys. A login, which is frequent, changes nobody's permissions.
   void add(const access_change& change) {
     sum_ += work::of_count;
     if (!std::holds_alternative<add_token>(change.what) && has_state())
       sum_ += work_times(state_->keys->ends().bytes(), work::of_parsed_byte);
   }
-  void add(const one_of<open_session, close_session, compact_history, set_memory_alarm, raise_feature_level,
-                        hold_feature_level, grant_lease, skip_to_revision> auto&) {
+  void add(const one_of<open_session, close_session, compact_history, set_memory_alarm, hold_feature_level,
+                        grant_lease, skip_to_revision> auto&) {
     sum_ += work::of_write;
   }
 

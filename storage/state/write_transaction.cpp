@@ -57,7 +57,7 @@ bool inherits_vectors(const state_parts& state, std::string_view key, const blob
   if (has_same_strings) return true;
   std::span<const std::string> fields;
   if (const auto* in = table.collections().of_key(key)) fields = in->settings.embedded_fields;
-  return same_embedded_text(before->value.loaded().view(), value.view(), fields);
+  return same_embedded_text(before->value.loaded().view(), value.view(), fields, state.level);
 }
 
 /// A value whose embedding has failed gets another try when it is put again.
@@ -103,10 +103,32 @@ bool write_transaction::require(std::string_view key) {
   return false;
 }
 
-void write_transaction::warn(std::string_view key, std::string text) {
-  if (text.empty() || (rights_.user && !rights_.read.contains(key))) return;
-  if (warnings_.size() < write_warnings_max && std::ranges::count(warnings_, text) == 0)
-    warnings_.push_back(std::move(text));
+bool write_transaction::require_expiry(std::string_view key) {
+  if (level() < levels::lossless_writes || (may_read(key) && keys_.find(key))) return true;
+  refuse(outcome::key_absent,
+         may_read(key) ? "the key " + quoted_key(key) + " has no TTL to keep; it may have expired"
+                       : "keeping the TTL of " + quoted_key(key) + " needs the permission to read it");
+  return false;
+}
+
+bool write_transaction::may_lose_vector(const state_parts& state, const put_operation& op) {
+  return state.embedding->keeps_vectors() && !op.keep_vector && !op.drop_vector &&
+         state.level >= levels::lossless_writes && state.embedding->model_of(op.key).clients_make_vectors();
+}
+
+bool write_transaction::keeps_vector(const put_operation& op) {
+  if (op.drop_vector) losing_vectors_.erase(op.key);
+  if (!may_lose_vector(state_, op)) return op.keep_vector;
+  if (may_read(op.key)) {
+    const auto* former = keys_.find(op.key);
+    if (!former) return false;
+    if (former->value == op.value) return true;
+    const auto* committed = keys_.find_committed(op.key);
+    const auto* stored = committed ? state_.embedding->find(op.key, committed->mod_revision) : nullptr;
+    if (!stored || stored->outcome != embedding_outcome::embedded) return false;
+  }
+  losing_vectors_.insert(op.key);
+  return false;
 }
 
 bool write_transaction::admit(std::string_view key, const key_end& expiry) {
@@ -202,8 +224,11 @@ bool write_transaction::put_embedding(put_embedding_operation& op) {
   // not have them yet.
   op.mod_revision = about;
   stores_vectors_ = true;
+  const bool is_usable =
+      op.outcome != embedding_outcome::embedded || valid_vectors(op.vectors.view(), model.dimension);
+  if (is_usable) losing_vectors_.erase(op.key);
   journal_.push_back({side_effect::kind::embedding, op.key, {}, wrote_ ? writing() : keys_.revision(), &op});
-  return op.outcome != embedding_outcome::embedded || valid_vectors(op.vectors.view(), model.dimension);
+  return is_usable;
 }
 
 void write_transaction::publish(state_parts& state, const side_effect& effect) {
@@ -241,6 +266,13 @@ void write_transaction::note_order() {
 }
 
 outcome write_transaction::finish() {
+  // This comes last. A node that has loaded a snapshot may know vectors from later entries, but only of
+  // values that stay until then, so only where the transaction is refused anyway.
+  for (const auto key : losing_vectors_)
+    if (verdict() == outcome::applied && keys_.find(key))
+      refuse(outcome::loses_vector,
+             "the put of " + quoted_key(key) +
+                 (may_read(key) ? "" : ", by a user who may not read whether it has a vector"));
   if (const auto code = verdict(); code != outcome::applied) {
     std::vector<std::string_view> written;
     written.reserve(journal_.size());

@@ -16,6 +16,7 @@
 #include <forward_list>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,9 @@ public:
   /// the key was absent.
   static bool put_alone(state_parts& state, put_operation& op);
 
+  /// Returns whether keeps_vector() has to decide about this put.
+  static bool may_lose_vector(const state_parts& state, const put_operation& op);
+
   /// With the writes of this transaction. Its revision() is the one before them.
   const key_space& keys() const { return keys_; }
   /// The revision that the writes get.
@@ -48,6 +52,11 @@ public:
 
   /// Refuses unless the key exists.
   bool require(std::string_view key);
+  /// Refuses a put that is to keep the expiry of an absent key: that key has probably just expired.
+  bool require_expiry(std::string_view key);
+  /// Call before a put. Returns whether the new value gets the vector that a client has stored for the former
+  /// one. If that vector would be lost by mistake, finish() refuses.
+  bool keeps_vector(const put_operation& op);
   /// Call before a write that sets an expiry. Refuses unless its lease exists and has room for the key.
   bool admit(std::string_view key, const key_end& expiry);
   /// Returns whether the key was absent. `keep_vector`: a client's vector of the former value stays. One that
@@ -71,9 +80,6 @@ public:
   std::string describe_erased_ranges() const;
   /// As command_result::foreign_lease.
   bool foreign_lease() const { return foreign_lease_; }
-  /// Adds to command_result::warnings if the text is new and not empty, and the caller may read the key.
-  void warn(std::string_view key, std::string text);
-  std::vector<std::string> take_warnings() { return std::move(warnings_); }
 
 private:
   static constexpr std::size_t described_ranges_max = 8;
@@ -95,6 +101,9 @@ private:
     bool allowed = false;
   };
 
+  /// A refusal must not tell a caller who may only write a key whether it exists, or what its value is. So
+  /// such a caller always gets it.
+  bool may_read(std::string_view key) const { return !rights_.user || rights_.read.contains(key); }
   static void publish(state_parts& state, const side_effect& effect);
   revision_t before_write(std::string_view key);
   revision_t before_write(const version& replaced);
@@ -110,7 +119,7 @@ private:
   std::forward_list<std::string> erased_keys_; ///< of ranges, for the journal
   std::size_t erased_ranges_ = 0;              ///< that had keys
   std::string erased_text_;
-  std::vector<std::string> warnings_;
+  std::set<std::string_view> losing_vectors_; ///< keys whose put needs a new vector to follow it
   bool wrote_ = false;
   bool foreign_lease_ = false;
   bool stores_vectors_ = false;

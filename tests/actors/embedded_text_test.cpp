@@ -26,19 +26,20 @@ TEST(embedded_text, values_are_alike_exactly_if_the_model_gets_the_same_text) {
     const auto b = random_json(random, 3);
     for (const auto& fields : choices) {
       const bool same = text_of(a, fields) == text_of(b, fields);
-      ASSERT_EQ(storage::same_embedded_text(a, b, fields), same) << a << " and " << b;
+      ASSERT_EQ(storage::same_embedded_text(a, b, fields, levels::whole_embeddings), same)
+          << a << " and " << b;
       alike += same && a != b && !text_of(a, fields).empty() ? 1 : 0;
     }
   }
   EXPECT_GT(alike, 100);
 }
 
-TEST(embedded_text, state_machine_and_search_have_the_same_json_depth_limit) {
-  for (const auto depth : {search::json_depth_max, search::json_depth_max + 1}) {
-    const auto a = std::string(depth, '[') + R"("x")" + std::string(depth, ']');
-    const auto b = std::string(depth, '[') + R"("y")" + std::string(depth, ']');
-    EXPECT_EQ(storage::same_embedded_text(a, b, {}), text_of(a, {}) == text_of(b, {})) << depth;
-  }
+TEST(embedded_text, a_change_deep_within_a_value_counts_from_the_level_that_embeds_it) {
+  const auto a = std::string(65, '[') + R"("x")" + std::string(65, ']');
+  const auto b = std::string(65, '[') + R"("y")" + std::string(65, ']');
+  EXPECT_NE(text_of(a, {}), text_of(b, {}));
+  EXPECT_FALSE(storage::same_embedded_text(a, b, {}, levels::whole_embeddings));
+  EXPECT_TRUE(storage::same_embedded_text(a, b, {}, levels::whole_embeddings - 1));
 }
 
 } // namespace

@@ -27,7 +27,9 @@ TEST(rfc3339, reads_what_databases_print) {
 
 TEST(rfc3339, reads_what_programming_languages_and_mail_print) {
   for (const auto* same :
-       {"2024-06-01T14:00:00+02:00[Europe/Paris]", "2024-06-01T12:00Z[UTC][u-ca=hebrew]",
+       {"Sat Jun  1 12:00:00 UTC 2024", "01/Jun/2024:14:00:00 +0200", "Sat Jun 1 14:00:00 2024 +0200",
+        "Sat Jun 01 12:00:00 +0000 2024", "2024-06-01 14:00:00 +0200 CEST m=+0.001",
+        "2024-06-01T14:00:00+02:00[Europe/Paris]", "2024-06-01T12:00Z[UTC][u-ca=hebrew]",
         "2024-06-01 14:00:00 +0200 CEST", "2024-06-01 15:00:00 +0300 +03", "2024-06-01 14:00:00 GMT+02:00",
         "2024-06-01 07:00 UTC-5", "2024-06-01 12:00:00 Z", "20240601T120000Z", "20240601T1400+0200",
         "Sat, 1 Jun 2024 14:00:00 +0200", "Sat, 01 Jun 2024 12:00:00 GMT",

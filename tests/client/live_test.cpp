@@ -395,9 +395,9 @@ TEST_F(live_faults, the_time_to_wait_bounds_every_request) {
 TEST_F(live_faults, nothing_of_a_wiped_cluster_counts_in_the_next) {
   const auto lease = store.grant_lease(1min, lease_id{7}).value().lease;
   std::optional<held_lock> old_term{become_leader(store, folder, "old", {.ttl = 6s}).value()};
-  auto watch = store.watch({.prefix = folder});
   for (int i = 0; i < 20; ++i)
     ASSERT_TRUE(store.put(folder + "old", "v"));
+  auto watch = store.watch({.prefix = folder});
   ASSERT_EQ(watch.next(0s).error().kind, failure_kind::timed_out);
   let_node("wipe");
   client other{list_in("TROUPE_TEST_ENDPOINTS")};

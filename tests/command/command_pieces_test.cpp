@@ -79,6 +79,7 @@ TEST(command_pieces, the_kind_of_a_command_is_found_in_every_format_version) {
                            {{}, {}, skip_to_revision{revision_t{7}}}};
   append_to(all, samples::commands());
   append_to(all, samples::model_commands());
+  append_to(all, samples::lossless_commands());
   for (auto& c : all)
     for (const auto author : {anonymous_caller, member_caller}) {
       c.author = author;

@@ -121,6 +121,22 @@ inline std::vector<command> model_commands() {
           {{}, {}, collection_change{"r", std::nullopt, true}}};
 }
 
+/// More vectors than a value had below feature level 25.
+inline blob many_passages() {
+  constexpr std::size_t count = limits::few_passages_max + 1;
+  return encode_vectors({std::vector<passage>(count), std::vector<float>(2 * count, 1)});
+}
+
+/// Commands of format version 20, each for one reason.
+inline std::vector<command> lossless_commands() {
+  const auto doing = [](operation op) { return command{{}, {}, transaction{{}, {std::move(op)}, {}}}; };
+  return {doing(put_operation{.key = "k", .value = blob{"9"}, .drop_vector = true}),
+          doing(put_embedding_operation{"k", {}, {}, embedding_outcome::embedded, many_passages()}),
+          {{}, {}, transaction{{{"k", compare_target::number, compare_op::less, blob{"1e1"}}}, {}, {}}},
+          {{}, {}, collection_change{"c", collection_settings{"c/"}, false, setting_named("index")}},
+          {{}, {}, collection_change{"c", std::nullopt, false, 0, true}}};
+}
+
 inline command_result some_rich_result() {
   auto leased = some_key_value();
   leased.lease = lease_id{7};

@@ -90,8 +90,8 @@ TEST(validate, looks_at_annotations_and_models) {
   expect_refused(annotating("123456789", embedding_outcome::embedded, good), errc::too_large, "123456789");
   expect_refused(annotating("k", embedding_outcome::failed, good), errc::invalid_argument, "\"k\"");
   expect_refused(annotating("k", embedding_outcome::embedded, {}), errc::invalid_argument, "\"k\"");
-  expect_refused(annotating("k", embedding_outcome::embedded, blob{std::string(2'000'000, '\0')}),
-                 errc::too_large, "2000000");
+  expect_refused(annotating("k", embedding_outcome::embedded, blob{std::string(16'000'000, '\0')}),
+                 errc::too_large, "16000000");
   // A whole command counts, vectors included.
   auto large = encode_vectors({{{0, 1}}, std::vector<float>(100)});
   expect_refused(annotating("k", embedding_outcome::embedded, large), errc::too_large, "256");

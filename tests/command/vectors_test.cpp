@@ -11,7 +11,7 @@ namespace {
 
 TEST(vectors, come_back_as_they_were) {
   for (std::uint32_t dimension : {1u, 3u, 512u, limits::vector_dimension_max})
-    for (std::uint32_t count : {1u, 2u, limits::passages_max}) {
+    for (std::uint32_t count : {1u, 2u, passages_max_of(dimension, feature_level_newest)}) {
       passage_vectors v;
       for (std::uint32_t i = 0; i < count; ++i)
         v.passages.push_back({i * 10, i * 10 + 9});

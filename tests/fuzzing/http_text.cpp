@@ -14,17 +14,10 @@ namespace troupe::fuzzing {
 namespace http_text_target {
 namespace {
 
-class ignoring_listener final : public search::json_listener {
-public:
-  void on_string(std::string_view, std::string_view) override {}
-  void on_number(std::string_view, json_number) override {}
-  void on_boolean(std::string_view, bool) override {}
-};
-
 void run_json(std::string_view text) {
   auto checked = net::check_json(text, net::json_depth_any);
-  ignoring_listener listener;
-  bool scanned = search::scan_json(text, {}, listener);
+  search::json_listener listener;
+  bool scanned = search::scan_json(text, listener);
   // The reverse is not true: the gateway refuses an exponent of ten digits, which is valid JSON.
   if (checked) require(scanned, "the index can read all JSON that the gateway accepts");
   auto tree = net::read_json(text, 128);

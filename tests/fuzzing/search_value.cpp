@@ -94,7 +94,7 @@ void run(std::string_view input) {
   document d{"k", text, type, revision_t{1}};
   auto parts = extract(d);
   nobody listener;
-  auto is_json = scan_json(text, {}, listener);
+  auto is_json = scan_json(text, listener);
   require(is_json || type == media_type::text || parts.texts.empty(), "what is no JSON yields nothing");
   check_analysis(text, words);
   check_passages(text);

@@ -140,6 +140,12 @@ void make_retrieval_seeds(const seed_sink& keep) {
     entries += entry_of(0, 1, c);
   }
   keep("apply", "models", entries + entry_of(0, 1, samples::embedding_commands().front()));
+  entries += entry_of(0, 1, {{}, {}, raise_feature_level{levels::lossless_writes}});
+  for (int number = 0; const auto& c : samples::lossless_commands()) {
+    keep("commands", "lossless-" + std::to_string(number++), '\0' + std::string(encode_command(c).view()));
+    entries += entry_of(0, 1, c);
+  }
+  keep("apply", "lossless", entries);
   std::vector<request> searches;
   for (const auto& one : samples::retrievals())
     searches.push_back({1, 500, one});

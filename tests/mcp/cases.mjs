@@ -49,7 +49,7 @@ const cases = {
     assert.deepEqual(other_keys.filter_fields, { stars: ["number"], text: ["string"] });
     assert.deepEqual(keys((await call("search", { filter: "stars>3" })).hits), [tea.key]);
     await refused("search", { filter: "stars>many" }, /A filter looks like/);
-    await refused("search", { query: "tea", filter: "star>3" }, /did you mean "stars"/);
+    assert.match((await call("search", { query: "tea", filter: "star>3" })).warnings[0], /did you mean "stars"/);
 
     await call("patch", { key: tea.key, patch: { stars: 5 }, if_revision: revision });
     await refused("delete", { key: tea.key, if_revision: revision }, /get it again/);

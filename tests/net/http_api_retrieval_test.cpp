@@ -91,7 +91,7 @@ TEST_F(http_api_retrieval_test, puts_and_patches_take_further_vectors) {
           std::get<put_embedding_operation>(transaction_of(accepted(with(members))).success.at(1)).vectors,
           encode_vectors({std::vector<passage>(2), samples::some_vectors().vectors}));
     accepted(with(most + "]"));
-    expect_refusal(with(most + ",[1]]"), "up to 63");
+    expect_refusal(with(most + ",[1]]"), "up to 2047");
     expect_refusal(with(R"("further_vectors":[[1]])"), "needs the first vector");
     expect_refusal(with(R"("vector":"keep","further_vectors":[[1]])"), "vector");
     expect_refusal(with(R"("vector":[1],"further_vectors":[[1,2]])"), "same length");

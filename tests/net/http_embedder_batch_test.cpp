@@ -93,7 +93,7 @@ TEST_F(http_embedder_batch, an_outage_at_any_moment_fails_no_healthy_text) {
 TEST_F(http_embedder_batch, a_refused_passage_is_halved_until_it_is_accepted) {
   service s{{unless([](const std::string& text) { return text.size() > 300; }, says(500, "too large"))}};
   std::string text;
-  while (text.size() < 60 * http_embedder_passage_bytes)
+  while (text.size() < 300 * http_embedder_passage_bytes)
     text += "日本";
   ASSERT_EQ(outcomes(options(s), {text, "short"}), "++");
   const auto& made = *batch_.texts[0];

@@ -225,10 +225,9 @@ TEST(mcp, no_page_is_offered_beyond_the_limit_of_a_search) {
   EXPECT_THAT(last.output("/more").as_string().c_str(), HasSubstr("narrow"));
 }
 
-TEST(mcp, the_error_of_a_filter_has_the_other_warnings_too) {
+TEST(mcp, a_filter_that_finds_nothing_is_no_error_and_has_its_hints) {
   const auto none = answer(R"({"hits":[],"total":0,"warnings":["filter: no t","prefix: not indexed"]})");
-  EXPECT_THAT(play(call("search", R"({"filter":"t=1"})"), {none}).tool_error(),
-              HasSubstr("filter: no t; prefix: not indexed"));
+  EXPECT_EQ(play(call("search", R"({"filter":"t=1"})"), {none}).output("/warnings/0"), "filter: no t");
 }
 
 TEST(mcp, only_a_syntax_error_gets_the_syntax_of_filters) {

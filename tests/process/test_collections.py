@@ -73,7 +73,7 @@ def test_the_embedder_sees_only_the_chosen_fields_and_no_secret(db, endpoint):
     assert "author0. title0" in endpoint.embedded()
     assert not [text for text in endpoint.embedded() if "hunter2" in text]
     assert sorted(found(db, "hunter2")) == ["books/0", "books/1"]
-    db.put_collection("secrets", embed=False)
+    db.put_collection("secrets", index=True, embed=False)
     assert found(db, "hunter2", collection="secrets") == ["secrets/0", "secrets/1"]
 
 
@@ -221,7 +221,8 @@ def test_keys_that_a_user_may_not_read_do_not_affect_search_results(cluster, db)
 
     def seen():
         search = "GET /v1/search?q=marker&mode=hybrid&facets=a,b&vectors=wait&explain=true"
-        lines = [search, search + "&collection=mixed", search + "&collection=hidden", "GET /v1/collections"]
+        lines = [search + more for more in ("&relevant=false", "", "&collection=mixed", "&collection=hidden")]
+        lines.append("GET /v1/collections")
         answers = (ask(cluster.leader(), token, line).json() for line in lines)
         varying = ("took_ms", "indexed_revision", "vector_revision")
         return [{name: value for name, value in answer.items() if name not in varying} for answer in answers]

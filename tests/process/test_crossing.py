@@ -40,7 +40,7 @@ def test_control_every_kind_of_read_detects_a_difference_from_the_model(run):
 def test_control_protected_text_sent_to_the_embedder_is_detected(run):
     run.step("collection", name="a", embed=False)
     run.step("put", key="a/1", content=["json", "run m1", 7])
-    run.ask("DELETE /v1/collections/a")
+    run.ask("DELETE /v1/collections/a?expose_keys=true")
     wait_until(run.received, 60, "the endpoint has the text")
     with pytest.raises(Difference, match="must not see"):
         run.audit()

@@ -141,12 +141,11 @@ def test_row_numbers_that_overwrite_keys_warn_a_user_who_may_read_them(cluster, 
     assert load(february, new_user(cluster, write=["p/"])["token"], prefix="p/")["warnings"] == []
 
 
-def test_a_sync_and_its_dry_run_count_the_client_vectors_that_it_drops(cluster, load):
+def test_a_sync_that_would_drop_a_client_vector_is_refused(cluster, load):
     manage(cluster, "PUT /v1/collections/own", {"client_vectors": {"dimension": 2}})
     load(table(range(3)), collection="own")
     manage(cluster, "POST /v1/bulk", {"items": [{"key": "own/1", "value": {"id": 1, "v": "y"}, "vector": [1, 0]},
                                                 {"key": "own/2", "value": {"id": 2, "v": "y"}}]})
     token = new_user(cluster, read=["own/"], write=["own/"])["token"]
-    for more in ({"dry_run": True}, {}):
-        (warning,) = load(table(range(3)), token, collection="own", sync=True, **more)["warnings"]
-        assert "vectors that a client gave to 1 changed value" in warning and "own/1" in warning
+    with pytest.raises(Refused, match="vector=keep.*own/1"):
+        load(table(range(3)), token, collection="own", sync=True)

@@ -59,7 +59,7 @@ def test_a_patch_keeps_the_vector_of_a_client_or_brings_a_new_one(cluster, db):
     assert [(hit["key"], hit["value"]) for hit in found["hits"]] == [("a", {"stock": 4})]
 
 
-def test_a_put_keeps_the_client_vector_only_with_keep_vector(cluster, db):
+def test_a_put_keeps_or_drops_the_client_vector_as_it_says(cluster, db):
     db.bulk_set({"a": 1}, vectors={"a": [0.1, -2, 3e-9]})
     for write in (
         lambda: db.set("a", 2, keep_vector=True),
@@ -71,7 +71,7 @@ def test_a_put_keeps_the_client_vector_only_with_keep_vector(cluster, db):
     ):
         write()
         assert db.get_item("a", vectors=True).vector == [0.1, -2, 3e-9]
-    db.set("a", 7)
+    db.set("a", 8, drop_vector=True)
     assert [(item.key, item.vector) for item in db.scan(vectors=True)] == [("a", None), ("new", None)]
 
 
@@ -96,7 +96,7 @@ def test_a_read_with_vectors_is_never_answered_from_a_cache(cluster, db):
     ("PUT /v1/kv/a?vector=true", 1, "vector must be keep"),
     ("GET /v1/kv?vectors=true&count=true", None, "a count alone has no vectors"),
     ("GET /v1/kv?vectors=true&delimiter=/", None, "delimiter cannot be combined with vectors"),
-    ("POST /v1/bulk", {"items": [{"key": "a", "value": 1, "vector": "kept"}]}, 'or "keep"'),
+    ("POST /v1/bulk", {"items": [{"key": "a", "value": 1, "vector": "kept"}]}, '"keep" or "drop"'),
     ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": "keep"}}]},
      "keeps the vector by itself"),
     ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": None}}]},

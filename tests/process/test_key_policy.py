@@ -4,7 +4,7 @@ import base64
 
 import pytest
 from support.access import ask, manage, new_user, start_with_access_control
-from support.cli import INVALID, OK, Cli, peers
+from support.cli import OK, Cli, peers
 from support.cluster import Cluster
 from support.embedding_endpoint import Endpoint
 from test_collection_models import two_models
@@ -26,7 +26,7 @@ def cluster(tmp_path_factory, endpoints):
 def cli(cluster, endpoints):
     manage(cluster, "DELETE /v1/kv?all=true")
     for one in manage(cluster, "GET /v1/collections")["collections"]:
-        manage(cluster, f"DELETE /v1/collections/{one['name']}")
+        manage(cluster, f"DELETE /v1/collections/{one['name']}?expose_keys=true")
     for endpoint in endpoints:
         endpoint.requests.clear()
     return Cli(peers(cluster))
@@ -44,7 +44,7 @@ def test_a_restore_exposes_no_protected_value_and_reports_settings(cluster, cli,
     manage(cluster, "PUT /v1/collections/hr", {"language": "german"})
     cli.ok("put", "hr/1", "a")
     assert cli("backup", tmp_path / "backup")[0] == OK
-    manage(cluster, "PUT /v1/collections/hr", protection)
+    manage(cluster, "PUT /v1/collections/hr", {**protection, "language": None})
     manage(cluster, "PUT /v1/kv/hr/2", {"title": "a", "body": "a secret"}, 201)
     code, _, said = cli("restore", tmp_path / "backup", "--prefix", "hr/1", "--replace")
     assert "secret" not in sent_to(endpoints[0], cluster)
@@ -58,24 +58,21 @@ def test_a_restore_is_refused_if_a_no_embed_collection_has_a_new_prefix(cluster,
     cli.ok("put", "hr/1", "a secret")
     assert cli("backup", tmp_path / "backup")[0] == OK
     cli.ok("del", "hr/1")
-    cli.ok("collection", "put", "hr", "--no-embed", "--prefix", "staff/")
+    cli.ok("collection", "put", "hr", "--prefix", "staff/", "--expose-keys")
     cli.ok("put", "staff/1", "a secret")
     code, _, said = cli("restore", tmp_path / "backup", flag)
     assert "secret" not in sent_to(endpoints[0], cluster)
     assert code != OK and "collection hr" in said
 
 
-def test_omitting_the_prefix_cannot_move_a_no_embed_collection_off_its_keys(cluster, cli):
+def test_moving_a_no_embed_collection_off_its_keys_needs_a_confirmation(cluster, cli):
     cli.ok("collection", "put", "notes", "--no-embed", "--prefix", "private/")
-    cli.ok("put", "private/1", "a secret")
-    assert '"private/"' in cli.refused("collection", "put", "notes", "--no-embed", code=INVALID)
-    for role, status in (({"cluster": ["collections"]}, 400), ({"write": ["other/"]}, 403)):
-        ask(cluster.nodes[0], new_user(cluster, **role)["token"], "PUT /v1/collections/notes", {"embed": False}, status)
-    manage(cluster, "PUT /v1/collections/notes", {"prefix": None, "embed": False}, 400)
-    cli.ok("del", "private/1")
-    cli.ok("collection", "put", "notes", "--prefix", "public/")
-    cli.ok("collection", "put", "notes", "--no-embed")
-    cli.ok("collection", "put", "notes")
+    cli.ok("collection", "put", "notes", "--language", "german")
+    assert manage(cluster, "GET /v1/collections/notes")["prefix"] == "private/"
+    for role, status in (({"cluster": ["collections"]}, 409), ({"write": ["other/"]}, 403)):
+        ask(cluster.nodes[0], new_user(cluster, **role)["token"], "PUT /v1/collections/notes", {"prefix": None}, status)
+    assert '"private/"' in cli("collection", "put", "notes", "--prefix", "public/")[2]
+    cli.ok("collection", "put", "notes", "--prefix", "public/", "--expose-keys")
 
 
 def test_a_restore_keeps_client_vectors_that_have_moved_into_a_collection(make_cluster, tmp_path):
@@ -117,7 +114,7 @@ def test_a_value_that_is_too_large_for_the_index_is_found_by_its_client_vector(c
     manage(cluster, "POST /v1/bulk", {"items": items})
     search = {"collection": "own", "mode": "semantic", "vector": [1, 0]}
     node, config = cluster.nodes[0], cluster.config_path.read_text()
-    for has_words, next_limit in ((False, "1MiB"), (False, "2MiB"), (True, "1MiB")):
+    for has_words, next_limit in ((True, "1MiB"), (False, "2MiB"), (True, "16MiB")):
         for condition, keys in (("", ["own/0", "own/1"]), ("-n=1", ["own/0"])):
             found = manage(cluster, "POST /v1/search", {**search, "filter": condition})
             assert [hit["key"] for hit in found["hits"]] == keys

@@ -33,8 +33,7 @@ ROWS = {
     "distinct watched keys, prefixes and filters": "actors/watch/watch_table.hpp:group_bytes_max",
     "values of one revision for a watcher": "actors/watch/watch_table.hpp:revision_bytes_max",
     "query or filter": "search_query_bytes_max search/words/query_tree.hpp:query_nodes_max",
-    "strings of one JSON value, such as the elements of a long array":
-        "search/documents/document.hpp:parts_per_document_max",
+    "path of a field": "search/documents/json_scanner.hpp:field_bytes_max",
     "hits": "search_limit_max search_answer_bytes_max search_results_max",
     "synonyms": "search/words/synonyms.hpp:synonyms_bytes_max search/words/synonyms.hpp:synonym_lines_max",
     "collections": "collections_max",

@@ -173,7 +173,7 @@ def test_a_full_node_refuses_new_synonyms_but_lets_indexing_be_turned_off(tmp_pa
         assert next(answer for answer in answers if answer.status != 201).status == 507
         assert node.request("PUT", "/v1/collections/c", '{"synonyms": ["a, b"]}', shapes.JSON).status == 507
         assert node.request("PUT", "/v1/collections/c", '{"index": false}', shapes.JSON).status in (200, 201)
-        assert node.request("DELETE", "/v1/collections/c").status == 200
+        assert node.request("DELETE", "/v1/collections/c?expose_keys=true").status == 200
 
 
 def test_a_directory_that_was_filled_beyond_the_limit_serves_its_keys(tmp_path, bulks):

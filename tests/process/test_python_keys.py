@@ -25,7 +25,7 @@ def test_keys_end_by_themselves(client):
     client.set("long", 1, ttl="1h")
     assert client.incr("count", ttl=0.2) == 1
     assert 3590 < client.get_item("long").ttl <= 3600
-    assert client.txn([], [Touch("long", ttl="2h"), Put("new", 1, ttl="keep")]).results == (True, True)
+    assert client.txn([], [Touch("long", ttl="2h"), Put("long", 2, ttl="keep")]).results == (True, False)
     assert [item.ttl is None or item.ttl > 7100 for item in client.scan("long", items=True)] == [True]
     assert client.touch("long") and client.get_item("long").ttl is None
     assert client.touch("absent") is False

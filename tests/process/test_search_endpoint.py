@@ -67,8 +67,8 @@ def refusing(word, status):
 
 
 def test_a_write_that_is_embedded_first_keeps_its_warnings(start):
-    [warning] = put_embedded(start(), "a", b'{"name":"Ada"}').json()["warnings"]
-    assert "is JSON but is stored as text" in warning
+    [warning] = put_embedded(start(), "a", "Ada".encode("utf-16-le") * 3).json()["warnings"]
+    assert "looks like UTF-16" in warning
 
 
 def test_values_are_sent_in_batches_of_32(start, endpoint):

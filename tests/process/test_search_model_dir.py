@@ -103,3 +103,20 @@ def test_an_unsupported_model_is_refused_with_the_reason(make_cluster, tmp_path)
         )
         assert done.returncode == 2
         assert f'model_dir: {directory}: config.json: model_type is "mpnet"; only "bert" is supported' in done.stderr
+
+
+PROMPTS = json.dumps({"prompts": {"query": "query: ", "document": "passage: "}})
+
+
+def test_the_prompts_of_a_model_are_used_unless_the_configuration_names_others(make_cluster, tmp_path):
+    prompted = copy_of_minilm(tmp_path / "prompted")
+    (prompted / "config_sentence_transformers.json").unlink(missing_ok=True)
+    (prompted / "config_sentence_transformers.json").write_text(PROMPTS)
+
+    def score(**embedding):
+        cluster = make_cluster(size=1, settings=settings(**embedding)).start()
+        cluster.write("help", "How do I reset my password?")
+        return best(cluster.nodes[0])["score"]
+
+    assert score(model_dir=prompted) == score(model_dir=MODEL_DIR, query_prefix="query: ", document_prefix="passage: ")
+    assert score(model_dir=prompted, query_prefix="", document_prefix="") == score(model_dir=MODEL_DIR)

@@ -34,8 +34,7 @@ def test_clients_bring_their_vectors(make_cluster):
     both = post(cluster.nodes[1], "/v1/search", {"mode": "hybrid", "q": "3", "vector": [3, 0, 0], "limit": 1})
     assert keys(both) == ["v3"]
     post(cluster.nodes[0], "/v1/bulk", {"items": [{"key": "v", "value": "x", "vector": [1, 2]}]}, status=400)
-    # A value written without a vector has none.
-    cluster.write("v7", b"another text")
+    post(cluster.nodes[0], "/v1/bulk", {"items": [{"key": "v7", "value": "another text", "vector": "drop"}]})
     assert "v7" not in keys(post(cluster.nodes[2], "/v1/search", {"mode": "semantic", "vector": [7.2, 0, 0], "limit": 5}))
     cluster.nodes[2].kill()
     cluster.nodes[2].start().wait_ready(60)

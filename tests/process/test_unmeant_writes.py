@@ -1,8 +1,7 @@
-"""A write with an unsupported condition or option is refused, and one that is probably a mistake gets a warning."""
+"""A write with an unsupported condition or option is refused."""
 
 import pytest
 from support.access import ask, manage, new_user, start_with_access_control
-from support.cli import Cli, peers
 from support.cluster import Cluster
 from troupe import DatabaseClient
 
@@ -36,22 +35,7 @@ def test_a_delete_with_an_unsupported_body_condition_or_parameter_is_refused(clu
     manage(cluster, line, {})
 
 
-def test_a_patch_warns_of_a_dotted_name_that_was_meant_as_a_path(cluster, db):
+def test_a_dry_run_warns_of_a_patch_that_will_be_refused(db):
     db.set("p/1", {"stock": {"shop": 1}, "a": {"b": {}}, "example": 1})
     for patch, count in (({"a": {"b.c": 1}}, 1), ({"stock.shop": None}, 1), ({"example.com": 1.5}, 0)):
         assert len(db.patch_where("*", patch, prefix="p/", dry_run=True).warnings) == count
-    cli = Cli(peers(cluster))
-    assert 'write {"stock": {"shop": ...}}' in cli("patch", "p/1", '{"stock.shop": 2}')[2]
-    assert db.get("p/1")["stock.shop"] == 2
-    merge = {"Content-Type": "application/merge-patch+json"}
-    assert ask(cluster.nodes[0], cluster.token, "PATCH /v1/kv/p/1", {"stock.shop": 3}, 200, merge)["warnings"]
-    cli.ok("patch", "p/1", '{"stock.shop": null}')
-
-
-def test_keeping_the_ttl_of_an_absent_key_warns_a_user_who_may_read_it(cluster, db):
-    node, line = cluster.nodes[0], "PUT /v1/kv/s/1?ttl=keep"
-    ask(node, cluster.token, line, {}, 412, {"If-Match": "*"})
-    assert "never expires" in manage(cluster, line, {}, 201)["warnings"][0]
-    assert "warnings" not in manage(cluster, line, {})
-    db.delete("s/1")
-    assert "warnings" not in ask(node, new_user(cluster, write=["s/"])["token"], line, {}, 200)

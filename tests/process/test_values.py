@@ -15,7 +15,6 @@ import troupe
 BOM = b"\xef\xbb\xbf"
 JSON = {"Content-Type": "application/json"}
 NOTE = "Zebra café menu\r\n"
-WIDE = json.dumps({f"f{i}": i for i in range(1001)}).encode()
 
 
 @pytest.fixture(scope="module")
@@ -146,7 +145,7 @@ def test_a_write_and_an_import_warn_of_a_page_that_is_embedded_in_part(make_clus
     settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
     node = make_cluster(size=1, settings=settings).start().nodes[0]
     wait_until(lambda: node.status()["search"]["model"], 30, "the model is the cluster's")
-    page, advice = "The quick brown fox jumps over the lazy dog. " * 2000, "split it into several values"
+    page, advice = "The quick brown fox jumps over the lazy dog. " * 70_000, "split it into several values"
     assert advice in put(node, "page", page.encode()).json()["warnings"][0]
     assert "warnings" not in put(node, "short", page[:15_000].encode()).json()
     records = tmp_path / "pages.jsonl"
@@ -162,12 +161,10 @@ def test_a_write_and_an_import_warn_of_a_page_that_is_embedded_in_part(make_clus
     "cause, body, content_type, advice",
     [
         ("encoding", NOTE.encode("latin-1"), None, "convert it to UTF-8"),
-        ("media_type", b'{"a":1}', "application/x-www-form-urlencoded", "send it as application/json"),
-        ("media_type", b'{"a":1}', "application/ld+json", "send it as application/json"),
+        ("media_type", b"a: 1", "application/yaml", "send it as text/plain"),
         ("size", b"x" * 65_537, "text/plain", "[search] value_bytes"),
-        ("fields", WIDE, "application/json", "more than 1000 fields"),
     ],
-    ids=["encoding", "text", "ld+json", "size", "fields"],
+    ids=["encoding", "yaml", "size"],
 )
 def test_a_put_of_a_poorly_searchable_value_warns_and_is_counted(node, cause, body, content_type, advice):
     metric = f'troupe_search_value_warnings_total{{cause="{cause}"}}'
@@ -179,7 +176,7 @@ def test_a_put_of_a_poorly_searchable_value_warns_and_is_counted(node, cause, bo
 
 
 def test_warnings_are_capped_and_concern_only_the_branch_that_ran(node):
-    items = [{"key": f"item{i}", "value": '{"a":1}'} for i in range(30)]
+    items = [{"key": f"item{i}", "value": {"base64": "Q2Fm6Q=="}} for i in range(30)]  # "Café" in Latin-1
     assert len(post(node, "/v1/bulk", {"items": items})["warnings"]) == 11
     exists = {"key": "item0", "target": "exists", "op": "=="}
     branches = {"success": [{"put": items[1]}], "failure": [{"put": items[2]}]}
@@ -194,9 +191,9 @@ def test_warnings_are_capped_and_concern_only_the_branch_that_ran(node):
 def test_the_python_client_logs_warnings(node, caplog):
     with troupe.DatabaseClient(nodes=[node.address]) as db, caplog.at_level(logging.INFO, "troupe"):
         db.set("fine", {"a": 1})
-        db.set("one", '{"a":1}')
-        db.bulk_set({"two": '{"a":1}'})
-        [warning] = db.txn(success=[troupe.Put("three", '{"a":1}')]).warnings
+        db.set("one", b"Caf\xe9")
+        db.bulk_set({"two": b"Caf\xe9"})
+        [warning] = db.txn(success=[troupe.Put("three", b"Caf\xe9")]).warnings
     assert [message.split('"')[1] for message in caplog.messages] == ["one", "two", "three"]
     assert warning == caplog.messages[-1]
 
@@ -204,4 +201,4 @@ def test_the_python_client_logs_warnings(node, caplog):
 def test_a_node_without_a_text_index_does_not_warn(make_cluster):
     cluster = make_cluster(size=1, settings={"search": {"text": False}})
     cluster.start()
-    assert put(cluster.nodes[0], "a", b'{"a":1}').json().keys() == {"key", "revision", "created"}
+    assert put(cluster.nodes[0], "a", b"Caf\xe9").json().keys() == {"key", "revision", "created"}

@@ -17,12 +17,13 @@ extracted of_json(std::string_view value) {
 std::vector<std::string> shown(const extracted& e) {
   std::vector<std::string> out;
   for (const auto& t : e.texts)
-    out.push_back(t.field + "=" + t.text);
+    out.push_back(std::string{t.field.view()} + "=" + t.text);
   for (const auto& f : e.facts) {
-    if (f.tag == field_fact::type::keyword) out.push_back(f.field + ":'" + f.keyword + "'");
-    if (f.tag == field_fact::type::boolean) out.push_back(f.field + ":" + (f.number == 1 ? "true" : "false"));
-    if (f.tag == field_fact::type::number) out.push_back(f.field + ":" + to_text(f.number));
-    if (f.tag == field_fact::type::long_string) out.push_back(f.field + ":long");
+    const std::string field{f.field.view()};
+    if (f.tag == field_fact::type::keyword) out.push_back(field + ":'" + f.keyword + "'");
+    if (f.tag == field_fact::type::boolean) out.push_back(field + ":" + (f.number == 1 ? "true" : "false"));
+    if (f.tag == field_fact::type::number) out.push_back(field + ":" + to_text(f.number));
+    if (f.tag == field_fact::type::long_string) out.push_back(field + ":long");
   }
   return out;
 }
@@ -56,7 +57,8 @@ TEST(extract, reads_escapes_and_numbers) {
   EXPECT_EQ(of_json(R"({"\u0061\"b":"c"})").texts.at(0).field, "a\"b");
   EXPECT_EQ(shown(of_json(R"({"a":[0,-1.5,2e3,1E-2,-0]})")),
             (list{"a=0", "a=2000", "a=0", "a:0", "a:-1.5", "a:2000", "a:0.01", "a:0"}));
-  EXPECT_EQ(shown(of_json(R"({"a":1e999,"b":-1e999,"c":1})")), (list{"c=1", "c:1"}));
+  EXPECT_EQ(shown(of_json(R"({"a":1e999,"b":-1e999,"c":1})")),
+            (list{"a=1e999", "b=-1e999", "c=1", "a:'1e999'", "b:'-1e999'", "c:1"}));
   EXPECT_EQ(shown(of_json(R"({"a":999999,"b":1000000,"c":-1,"d":1.5})")),
             (list{"a=999999", "a:999999", "b:1000000", "c:-1", "d:1.5"}))
       << "words are whole numbers that people type";
@@ -95,7 +97,6 @@ TEST(extract, yields_nothing_of_malformed_json) {
                  R"({"a":"b"]})",
                  "\"a\xFF\"",
                  "-",
-                 "\xEF\xBB\xBF\"a\"",
                  "[\"a\",,\"b\"]",
                  "\"\\",
                  "{\"a\":\"b\",1:2}"};
@@ -103,47 +104,43 @@ TEST(extract, yields_nothing_of_malformed_json) {
     EXPECT_EQ(shown(of_json(text)), list{}) << text;
 }
 
-TEST(extract, bounds_what_a_hostile_value_makes_of_itself) {
-  // Deeper than json_depth_max, and deeper than the parser may go.
-  auto nested = [](std::size_t depth) {
-    std::string inside = R"({"a":"shallow","b":)";
-    return inside + std::string(depth, '[') + "\"deep\"" + std::string(depth, ']') + ",\"c\":\"behind\"}";
-  };
-  EXPECT_EQ(of_json(nested(json_depth_max - 1)).texts.size(), 3U);
-  EXPECT_EQ(of_json(nested(json_depth_max)).texts.size(), 2U);
-  EXPECT_EQ(of_json(nested(json_nesting_max - 1)).texts.size(), 2U);
-  EXPECT_EQ(of_json(nested(json_nesting_max)).texts.size(), 0U);
-  EXPECT_EQ(of_json(nested(1'000'000)).texts.size(), 0U);
-  EXPECT_EQ(of_json(std::string(2'000'000, '[')).texts.size(), 0U);
-  std::string objects;
-  for (int i = 0; i < 100; ++i)
-    objects += "{\"n\":";
-  EXPECT_EQ(of_json(objects + "\"x\"" + std::string(100, '}')).texts.size(), 0U);
+TEST(extract, reads_text_and_bytes_as_json_if_they_hold_a_record) {
+  for (const auto type : {media_type::text, media_type::bytes}) {
+    EXPECT_EQ(shown(extract({"k", R"( {"a":"b"})", type, {}})), (list{"a=b", "a:'b'"}));
+    EXPECT_EQ(shown(extract({"k", "\xEF\xBB\xBF[{\"a\":true}]", type, {}})), list{"a:true"});
+  }
+  for (const std::string text : {"42", "[1, 2]", "{name}", R"({"a":1} and more)"})
+    EXPECT_EQ(shown(extract({"k", text, media_type::text, {}})), list{"=" + text});
+}
 
-  EXPECT_EQ(of_json("{\"" + std::string(field_bytes_max + 1, 'n') + R"(":{"m":"x"},"o":"y"})").texts.size(),
-            1U);
-  EXPECT_EQ(of_json("{\"" + std::string(field_bytes_max, 'n') + R"(":"x"})").texts.size(), 1U);
+TEST(extract, takes_all_fields_and_elements_of_a_large_value) {
+  const auto nested = [](std::size_t depth) {
+    return R"({"b":)" + std::string(depth, '[') + "true" + std::string(depth, ']') + "}";
+  };
+  EXPECT_EQ(shown(of_json(nested(json_depth_max - 1))), list{"b:true"});
+  EXPECT_TRUE(of_json(nested(json_depth_max)).is_partial);
+  EXPECT_TRUE(of_json(std::string(2'000'000, '[')).is_partial);
 
   std::string fields = "{";
-  for (std::size_t i = 0; i < fields_per_document_max + 50; ++i)
-    fields += "\"f" + std::to_string(i) + "\":\"x\",";
-  EXPECT_EQ(of_json(fields + R"("f0":"again"})").texts.size(), fields_per_document_max + 1);
+  for (int i = 0; i < 5'000; ++i)
+    fields += "\"f" + std::to_string(i) + "\":true,";
+  EXPECT_EQ(of_json(fields + R"("last":true})").facts.size(), 5'001U);
 
   std::string array = R"({"a":["x")";
-  for (std::size_t i = 0; i < parts_per_document_max + 50; ++i)
+  for (int i = 0; i < 100'000; ++i)
     array += R"(,"x")";
-  const auto many = of_json(array + "]}");
-  EXPECT_EQ(many.texts.size(), parts_per_document_max);
-  EXPECT_EQ(many.facts.size(), parts_per_document_max);
+  const auto many = of_json(array + R"(,"y"],"b":1})");
+  EXPECT_LT(many.facts.size(), 70'000U) << "repetitions are left out";
+  EXPECT_EQ(many.facts.end()[-2].keyword, "y");
+  EXPECT_EQ(many.facts.back().field, "b");
+}
 
-  const auto behind = of_json(array + R"(],"b":["x","x"],"c":1,"d":true})");
-  EXPECT_EQ(behind.texts.size(), parts_per_document_max);
-  ASSERT_EQ(behind.facts.size(), parts_per_document_max + 3) << "one for each field";
-  EXPECT_EQ(behind.facts.back().field, "d");
-
+TEST(extract, marks_long_strings_and_keeps_the_words_under_a_name_that_is_too_long) {
   const auto longest = of_json(R"({"a":")" + std::string(keyword_bytes_max + 1, 'k') + "\"}");
   EXPECT_EQ(longest.texts.size(), 1U);
   EXPECT_EQ(shown(longest).back(), "a:long");
+  const auto overlong = R"({"a":{")" + std::string(field_bytes_max, 'n') + R"(":{"m":"x"}}})";
+  EXPECT_EQ(shown(of_json(overlong)).front(), "a.…=x");
 }
 
 TEST(extract, survives_any_bytes) {
@@ -160,7 +157,7 @@ TEST(extract, survives_any_bytes) {
     }
     const auto e = of_json(text);
     for (const auto& t : e.texts)
-      ASSERT_TRUE(is_utf8(t.text) && is_utf8(t.field)) << testing::PrintToString(text);
+      ASSERT_TRUE(is_utf8(t.text) && is_utf8(t.field.view())) << testing::PrintToString(text);
   }
 }
 

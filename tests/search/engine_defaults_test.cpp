@@ -13,26 +13,22 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-TEST(sorted_partial_matches, sorting_partial_matches_gets_a_warning_unless_fill_is_set) {
+TEST(a_sorted_search, takes_partial_matches_only_if_there_is_no_complete_one_or_fill_asks_for_them) {
   store s;
   s.add_collection("c", {},
                    {R"({"a":"sleeping bag","price":50})", R"({"a":"rope in a bag","price":5})",
                     R"({"a":"tent"})", R"({"a":"stove"})", R"({"a":"lamp"})"});
   auto asked = plain_ask_of("sleeping bag");
-  EXPECT_THAT(s.answer(asked).warnings, IsEmpty());
   asked.sort = "price";
   for (const auto* collection : {"c", ""}) {
     asked.collection = collection;
-    EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/1", "c/0"));
-    EXPECT_THAT(s.answer(asked).warnings, ElementsAre(HasSubstr("(1 of them); fill=0")));
+    EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/0"));
     s.put("outside", R"({"a":"mat"})");
   }
-  const key_ranges complete{{"c/0"}};
-  EXPECT_THAT(s.answer(asked, &complete).warnings, IsEmpty());
-  for (const std::uint32_t fill : {0U, 10U}) {
-    asked.fill = fill;
-    EXPECT_THAT(s.answer(asked).warnings, IsEmpty());
-  }
+  const key_ranges others{{"c/1", "c/2", "c/3"}};
+  EXPECT_THAT(keys_of(s.answer(asked, &others)), ElementsAre("c/1"));
+  asked.fill = 10;
+  EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/1", "c/0"));
 }
 
 TEST(optional_stop_words, are_not_needed_for_a_match_but_rank_it) {
@@ -48,9 +44,7 @@ TEST(optional_stop_words, are_not_needed_for_a_match_but_rank_it) {
   };
   EXPECT_THAT(keys_of(found("vitamin a pills", false)), ElementsAre("c/1"));
   EXPECT_THAT(keys_of(found("vitamin a pills", true)), ElementsAre("c/1", "c/0"));
-  EXPECT_THAT(found("vitamin a pills", true).warnings, ElementsAre(HasSubstr("lack the word")));
   EXPECT_THAT(keys_of(found("the pills", true)), testing::SizeIs(2));
-  EXPECT_THAT(found("the pills", true).warnings, IsEmpty());
   EXPECT_THAT(keys_of(found("vitamin a", true)), ElementsAre("c/1"));
   EXPECT_THAT(keys_of(found("the vitamin bag", true)), IsEmpty());
   EXPECT_THAT(keys_of(found("the who", true)), ElementsAre("c/3"));
@@ -80,13 +74,10 @@ TEST(a_value_that_is_no_word, a_query_for_an_unsearched_value_suggests_the_filte
                    {R"({"title":"Emma","isbn":439023483,"net price":-2.5})", R"({"title":"Ivanhoe"})"});
   s.add_collection("d", {.prefix = {}, .fields = {"title"}},
                    {R"({"title":"Emma","code":"X \"1\"","year":1815})"});
-  for (const auto& [query, filter] : {std::pair{"439023483", "isbn=439023483"},
-                                      {"0439023483", "isbn=439023483"},
-                                      {"0-439-02348-3", "isbn=439023483"},
-                                      {"Emma isbn 439023483", "isbn=439023483"},
-                                      {"-2.5", R"("net price"=-2.5)"},
-                                      {"1815", "year=1815"},
-                                      {R"(X "1")", R"(code="X \"1\"")"}}) {
+  for (const auto* query : {"439023483", "0439023483", "0-439-02348-3", "Emma 439023483"})
+    EXPECT_EQ(s.find(query).at(0), "c/0") << query;
+  for (const auto& [query, filter] :
+       {std::pair{"-2.5", R"("net price"=-2.5)"}, {"1815", "year=1815"}, {R"(X "1")", R"(code="X \"1\"")"}}) {
     EXPECT_THAT(s.answer(plain_ask_of(query)).warnings,
                 ElementsAre(HasSubstr("the filter " + std::string{filter} + " finds it")));
     search_request filtering;

@@ -37,6 +37,7 @@ const std::vector<element> elements{
     {.json = R"("2024-06-01T14:00:00+02:00[Europe/Paris]")", .text = "a time", .unix_time = 1717243200},
     {.json = R"("2024-06-02")", .text = "a day", .unix_time = 1717286400},
     {.json = '"' + std::string(300, 'x') + '"', .text = "a long string"},
+    {.json = '"' + std::string(300, 'x') + "y\"", .text = "another long string"},
     {.json = "true"},
     {.json = "false"},
     {.json = R"("true")", .text = "true"}};
@@ -68,6 +69,8 @@ std::vector<condition> all_conditions() {
       "keep", [](auto& e) { return e.text == "keep"; }, is_text);
   add_equality(
       "Zu\u0308rich", [](auto& e) { return e.text == "Z\u00FCrich"; }, is_text);
+  add_equality(
+      std::string(300, 'x'), [](auto& e) { return e.text == "a long string"; }, is_text);
   add_equality(R"("40")", [](auto& e) { return e.text == "40"; }, is_text);
   add_equality(
       "40", [](auto& e) { return e.number == 40 || e.text == "40"; },
@@ -101,7 +104,14 @@ struct filter_meaning : testing::Test, store {
     asked.prefix = "p/";
     asked.limit = 1'000;
     asked.matches_from = "";
-    return search_in(index, asked, nullptr);
+    search_result all;
+    do {
+      auto page = search_in(index, asked, nullptr);
+      if (page.code != search_outcome::ok) return page;
+      all.hits.insert(all.hits.end(), page.hits.begin(), page.hits.end());
+      asked.matches_from = page.cursor;
+    } while (!asked.matches_from->empty());
+    return all;
   }
   keys watched(std::string text) {
     auto filter = watch.parse(std::move(text)).value();
@@ -135,13 +145,29 @@ struct filter_meaning : testing::Test, store {
 TEST_F(filter_meaning, searches_watches_and_changes_agree_with_a_plain_evaluator) {
   std::mt19937 random{1};
   std::map<std::string, record> records;
+  const auto repeated = [](std::string_view text, int count) {
+    std::string out;
+    while (count-- > 0)
+      out += text;
+    return out;
+  };
+  std::string many_fields;
+  for (int i = 0; i < 1'100; ++i)
+    many_fields += "\"f" + std::to_string(i) + "\":0,";
   for (int i = 100; i < 250; ++i) {
     const auto key = "p/" + std::to_string(i);
     std::string listed;
-    for (auto count = random() % 4; count > 0; --count)
+    for (auto count = i % 10 == 0 ? 2 : random() % 4; count > 0; --count)
       listed +=
           (listed.empty() ? "" : ",") + records[key].emplace_back(elements[random() % elements.size()]).json;
-    put(key, records[key].size() == 1 ? R"({"v":)" + listed + "}" : R"({"v":[)" + listed + "]}");
+    // A few records are deep, or have much in front of the field.
+    if (i == 120) listed.insert(0, 100, '[').append(100, ']');
+    const auto before = i == 110   ? R"("pad":[)" + repeated("0,", 66'000) + "0],"
+                        : i == 130 ? many_fields
+                        : i == 140 ? R"("pad":")" + std::string(1 << 20, ' ') + "\","
+                                   : "";
+    if (records[key].size() != 1 || i <= 120) listed.insert(0, "[").append("]");
+    put(key, ("{" + before).append(R"("v":)").append(listed).append("}"));
   }
   auto conditions = all_conditions();
   for (const auto single = conditions; const auto& a : single) {

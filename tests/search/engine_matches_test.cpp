@@ -147,6 +147,24 @@ TEST_F(matches, a_filter_with_a_likely_mistake_that_would_match_more_keys_is_ref
   EXPECT_EQ(deleted, keys{});
 }
 
+TEST_F(matches, a_strict_change_by_a_time_is_refused_if_a_number_in_its_range_is_unlikely_to_be_one) {
+  how.strict = true;
+  put("p/time", R"({"at":1750000000})");
+  for (const std::string number : {"0", "2025", "20250601", "202506011200", "20200601120000"}) {
+    put("p/odd", R"({"at":)" + number + "}");
+    EXPECT_THAT(erase_where("at<2024-01-01"), HasSubstr(number + " is none"));
+    EXPECT_EQ(erase_where("at<2024-01-01", "p/t"), "");
+  }
+  EXPECT_EQ(deleted, keys{});
+}
+
+TEST_F(matches, a_whole_number_with_a_fraction_of_zero_is_compared_exactly) {
+  put("p/even", R"({"id":9007199254740992})");
+  put("p/odd", R"({"id":9007199254740993})");
+  EXPECT_EQ(erase_where("id=9007199254740993.0"), "");
+  EXPECT_EQ(deleted, keys{"p/odd"});
+}
+
 TEST_F(matches, a_correct_filter_that_resembles_a_mistake_is_accepted) {
   add_shop();
   how = {.filter = {}, .dry_run = true, .strict = false};
@@ -256,22 +274,11 @@ TEST_F(matches, an_exclusion_that_excludes_nothing_gets_a_warning_and_is_refused
   }
 }
 
-TEST_F(matches, a_filter_is_refused_if_a_value_in_the_range_is_not_fully_indexed) {
-  std::string wide = "{";
-  std::string many = R"({"keep":[)";
-  for (std::size_t i = 0; i < fields_per_document_max; ++i)
-    wide += "\"f" + std::to_string(i) + "\":1,";
-  for (std::size_t i = 0; i < parts_per_document_max; ++i)
-    many += "false,";
+TEST_F(matches, a_filter_is_refused_if_a_value_in_the_range_is_malformed) {
   put("p/kept", R"({"keep":1})");
-  for (const auto& json :
-       {wide + R"("keep":1})", many + "1]}", std::string{R"({"keep":1e999})"}, std::string{R"({"keep":1,)"},
-        R"({"keep":)" + std::string(70, '[') + "1" + std::string(70, ']') + "}",
-        std::string(1 << 20, ' ') + "{}"}) {
-    put("p/odd", json);
-    EXPECT_THAT(erase_where("-keep>0"), HasSubstr("p/odd")) << json.substr(0, 20);
-    EXPECT_EQ(erase_where("-keep>0", "p/k"), "");
-  }
+  put("p/odd", R"({"keep":1,)");
+  EXPECT_THAT(erase_where("-keep>0"), HasSubstr("p/odd"));
+  EXPECT_EQ(erase_where("-keep>0", "p/k"), "");
   erase("p/odd");
   EXPECT_EQ(erase_where("-keep>0"), "");
   EXPECT_EQ(deleted, keys{});

@@ -56,7 +56,7 @@ TEST(places, invalid_points_are_reported_to_those_who_may_read_them) {
   store s;
   s.add_collection("c", {.prefix = {}, .geo = {"shop.at"}},
                    {R"({"shop":[{"at":{"lat":1,"lng":2}},{"at":[{"lat":3,"lng":4}]}]})",
-                    R"({"shop":{"at":{"lat":91,"lng":0}}})", R"({"shop":{"at":"1,2"}})",
+                    R"({"shop":{"at":{"lat":91,"lng":0}}})", R"({"shop":{"at":"1 2"}})",
                     R"({"shop.at":[1,2]})", R"({"shop":{"at":{"lat":1}}})"});
   search_request asked;
   asked.near = geo_near{"shop.at", 3, 4, 0};

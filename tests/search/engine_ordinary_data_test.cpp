@@ -66,7 +66,7 @@ TEST(article_numbers, are_found_however_their_digits_are_grouped) {
 
 TEST(article_numbers, enabling_infix_finds_parts_of_words_at_once_and_numbers_after_the_rebuild) {
   auto s = store_of({}, {"18446744073709551615", R"("portable")", R"("1.5")"});
-  EXPECT_THAT(s.find("18446744073709551615"), IsEmpty());
+  EXPECT_THAT(s.find("551615"), IsEmpty());
   s.change("c", collection_settings{.prefix = "c/", .infix = {"a"}});
   EXPECT_THAT(s.find("table"), ElementsAre("c/1"));
   s.settle();

@@ -26,7 +26,7 @@ TEST_F(own_models, a_search_uses_the_model_whose_dimension_fits_its_vector) {
   EXPECT_THAT(answer(by_three).warnings, ElementsAre(HasSubstr("outside of collections")));
   EXPECT_EQ(*model_for(index, hybrid_ask_of("cat", {}), nullptr).model, model_of_nodes);
   auto both = hybrid_ask_of("cat", {1, 0});
-  both.is_embedded = both.explain = both.relevant = true;
+  both.relevant = both.is_embedded = both.explain = true;
   both.passages = 1;
   EXPECT_THAT(keys_of(answer(both)), UnorderedElementsAre("p/1", "text"));
   EXPECT_EQ(search_in(index, semantic_ask_of({1, 2, 3, 4, 5})).part, "vector");

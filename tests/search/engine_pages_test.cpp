@@ -163,18 +163,12 @@ TEST_F(result_pages, distinct_searches_further_if_the_nearest_vectors_are_all_in
   }
   auto r = semantic_ask_of({1, 0, 0, 0});
   r.distinct = "model";
-  r.facets = {{"model", 5}};
   const auto found = answer_of(engine_, r);
   EXPECT_THAT(keys_of(found), ElementsAre("k0", "k1050"));
-  EXPECT_EQ(found.facets.size(), 1U);
-  EXPECT_THAT(found.warnings, IsEmpty());
-  put_json(engine_, "long", R"({"model":")" + std::string(300, 'x') + "\"}", ++revision_);
-  EXPECT_THAT(answer_of(engine_, r).warnings,
-              ElementsAre(testing::HasSubstr("are not counted"), testing::HasSubstr("are not compared")));
 }
 
 TEST_F(result_pages, a_facet_counts_a_value_once_per_group_for_group_keys_of_any_type) {
-  const std::array models{"0", "1", "1.5", "-1", "5000", "9007199254740993", "true", R"("1")"};
+  const std::array models{"0", "1", "1.5", "-1", "5000", "9007199254740993", "true", R"("one")"};
   for (std::size_t i = 0; i < models.size() * 50 * 2; ++i)
     put_json(engine_, "k" + std::to_string(i),
              R"({"size":)" + std::to_string(i / models.size() % 50) + R"(,"model":)" +
@@ -221,7 +215,7 @@ TEST_F(result_pages, ties_are_broken_by_the_configured_field) {
   EXPECT_THAT(keys_of(answer_of(engine_, r)), ElementsAre("k199", "k399", "k198", "k398"));
 }
 
-TEST_F(result_pages, a_hybrid_search_keeps_only_relevant_hits_on_request_or_when_sorted) {
+TEST_F(result_pages, a_hybrid_search_keeps_only_relevant_hits_if_it_counts_or_sorts_them) {
   const auto add = [&](const std::string& key, const std::string& name, int price, float nearness) {
     put_json(engine_, key, R"({"name":")" + name + R"(","price":)" + std::to_string(price) + "}",
              ++revision_);
@@ -233,13 +227,16 @@ TEST_F(result_pages, a_hybrid_search_keeps_only_relevant_hits_on_request_or_when
   add("far", "teapot", 10, 0.1F);
   add("farther", "lamp", 50, 0);
   auto r = hybrid_ask_of("sneaker", {1, 0, 0, 0});
-  r.facets = {{"price", 10}};
   EXPECT_EQ(answer_of(engine_, r).total, 5U);
-  r.relevant = true;
+  r.facets = {{"price", 10}};
   EXPECT_EQ(answer_of(engine_, r).total, 3U);
   EXPECT_THAT(answer_of(engine_, r).facet_stats, ElementsAre(facet_range{"price", 20, 40}));
   r.relevant = false;
+  EXPECT_EQ(answer_of(engine_, r).total, 5U);
+  r.relevant.reset();
   r.sort = "price";
+  EXPECT_THAT(keys_of(answer_of(engine_, r)), ElementsAre("word"));
+  r.fill = 10;
   EXPECT_THAT(keys_of(answer_of(engine_, r)), ElementsAre("near", "word", "nearly"));
   r.filter = "price<15";
   EXPECT_THAT(answer_of(engine_, r).hits, IsEmpty()) << "a filter makes nothing relevant";
@@ -271,9 +268,9 @@ TEST(select_members, leaves_other_values_whole) {
   for (const auto* value :
        {"17", R"("text")", "", "{", R"({"a")", R"({"a":)", R"({"a":"\)", R"({"a":{]})", R"({"\x":1})", "[,]"})
     EXPECT_EQ(selected(value, {"a.b"}), value);
-  EXPECT_EQ(selected(R"({"b":1})", {"a"}, media_type::text), R"({"b":1})");
+  EXPECT_EQ(selected(R"({"b":1} and more)", {"a"}, media_type::text), R"({"b":1} and more)");
   const auto deep = std::string(100'000, '[') + std::string(100'000, ']');
-  EXPECT_LT(selected(deep, {"a"}).size(), 200U);
+  EXPECT_LT(selected(deep, {"a"}).size(), 3 * json_depth_max);
 }
 
 } // namespace

@@ -54,14 +54,15 @@ TEST_F(plain_queries, find_all_words_first_and_then_any_of_them) {
   EXPECT_THAT(keys("blue shoes online"), ElementsAre("both", "other", "one")) << "a word too many";
 }
 
-TEST_F(plain_queries, find_only_all_words_where_that_fills_the_page) {
+TEST_F(plain_queries, find_only_all_words_where_ten_values_have_them) {
   put_others(30);
   for (int i = 0; i < 10; ++i)
     put("both" + std::to_string(i), "blue shoes");
   put("one", "blue");
   EXPECT_EQ(ask("blue shoes", [](auto& r) { r.limit = 10; }).total, 10U);
   EXPECT_EQ(ask("blue shoes", [](auto& r) { r.limit = r.offset = 10; }).total, 10U) << "as on the first page";
-  EXPECT_EQ(keys("blue shoes", [](auto& r) { r.limit = 11; }).back(), "one");
+  EXPECT_EQ(ask("blue shoes", [](auto& r) { r.limit = 20; }).total, 10U);
+  EXPECT_EQ(keys("blue shoes", [](auto& r) { r.fill = r.limit = 11; }).back(), "one");
   EXPECT_EQ(ask("blue shoes", [](auto& r) { r.sort = "price"; }).total, 10U)
       << "it would stand among the others";
   EXPECT_EQ(ask("blue shoes", [](auto& r) { r.fill = 0; }).total, 10U);

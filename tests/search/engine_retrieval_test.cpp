@@ -116,6 +116,7 @@ TEST_F(retrieval, like_leaves_its_key_out) {
   auto asked = like("a/0");
   asked.query = "x";
   asked.facets = {{"t"}};
+  asked.relevant = false;
   for (const auto mode : {search_mode::semantic, search_mode::hybrid}) {
     asked.mode = mode;
     const auto found = answer(asked);

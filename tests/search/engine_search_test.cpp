@@ -214,12 +214,14 @@ TEST(engine_search, counts_facets_over_all_that_is_found) {
   ask.limit = 1;
   ask.prefix = "b/";
   ask.facets = {{"colour", 10}};
+  ask.relevant = false;
   answer = answer_of(e, ask);
   EXPECT_EQ(answer.facets[0].values[0].value, "green");
   EXPECT_EQ(answer.facets[0].values[0].count, 3u);
   ask = hybrid_ask_of("2", {1, 0, 0, 0});
   e.put("c", blob{std::string_view{R"({"name":"2","colour":"blue"})"}}, media_type::json, revision_t{300});
   ask.facets = {{"colour", 10}};
+  ask.relevant = false;
   answer = answer_of(e, ask);
   EXPECT_EQ(answer.total, 11u);
   EXPECT_EQ(answer.facets[0].values.size(), 3u);
@@ -438,14 +440,14 @@ TEST(engine_search, says_which_index_is_missing) {
 
 TEST(engine_search, follows_revision_and_type_of_a_value_whose_bytes_stay) {
   auto e = make_engine();
-  const blob value{R"({"name":"word"})"};
+  const blob value{R"(["word",true])"};
   std::uint64_t revision = 0;
   for (const auto type : {media_type::text, media_type::text, media_type::bytes, media_type::bytes,
                           media_type::json, media_type::json, media_type::text}) {
     e.put("k", value, type, revision_t{++revision});
     EXPECT_EQ(e.revision_of("k"), revision_t{revision});
     EXPECT_EQ(answer_of(e, text_ask_of("word")).total, type == media_type::bytes ? 0U : 1U);
-    EXPECT_EQ(answer_of(e, text_ask_of("name")).total, type == media_type::text ? 1U : 0U);
+    EXPECT_EQ(answer_of(e, text_ask_of("true")).total, type == media_type::text ? 1U : 0U);
   }
 }
 

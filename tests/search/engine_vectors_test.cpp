@@ -53,7 +53,7 @@ TEST(engine_vectors, are_refused_when_passages_and_numbers_do_not_fit) {
   EXPECT_TRUE(refused({{0, 1}, {1, 2}}, v));
   EXPECT_TRUE(refused({{2, 1}}, v));
   EXPECT_TRUE(refused({{0, 1}}, {0, 0, 0, 0}));
-  EXPECT_TRUE(refused(std::vector<passage>(65), std::vector<float>(65 * 4, 1.f)));
+  EXPECT_TRUE(refused(std::vector<passage>(2'049), std::vector<float>(2'049 * 4, 1.f)));
   EXPECT_EQ(e.size().vectors, 0u);
   put_embedding(e, "k", 1, v);
   EXPECT_TRUE(refused({{0, 1}}, {0, 0, 0, 0}));

@@ -42,24 +42,20 @@ std::string refusal_of(const model_files& files) {
 
 TEST(bert_files_test, ignored_settings_get_a_warning_and_do_not_change_the_model) {
   const auto usual = tiny_bert{}.files();
-  const auto warnings_with = [&](const std::string& file, const std::string& text,
-                                 std::string_view prefix = "") {
+  const auto warnings_with = [&](const std::string& file, const std::string& text) {
     auto files = usual;
     files[file] = text;
     EXPECT_EQ(name_of(files), name_of(usual));
     const auto data = read_model(files).value();
     std::string all;
-    for (const auto& warning : data->config.warnings(prefix, ""))
+    for (const auto& warning : data->config.ignored)
       all += warning + "\n";
     return all;
   };
   const std::string settings = "config_sentence_transformers.json";
   const std::string prompts =
       R"({"prompts":{"query":"query: ","document":""},"similarity_fn_name":"cosine"})";
-  EXPECT_EQ(warnings_with(settings, prompts),
-            settings + R"(: prompts has "query", which is ignored; to use it, set [embedding] )" +
-                "query_prefix = \"query: \"\n");
-  EXPECT_EQ(warnings_with(settings, prompts, "query: "), "");
+  EXPECT_EQ(warnings_with(settings, prompts), "");
   EXPECT_TRUE(
       warnings_with(settings, R"({"similarity_fn_name":"dot"})").starts_with(settings + ": similarity"));
   EXPECT_TRUE(warnings_with(settings, "{").starts_with(settings + " is ignored"));

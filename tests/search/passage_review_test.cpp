@@ -17,7 +17,7 @@ model_passages model_of(std::size_t bytes, std::size_t& split_bytes) {
             return split_passages(text, {bytes, bytes, most, measured_bytes_max},
                                   [](auto part) { return part.size(); });
           },
-          bytes};
+          bytes, 64};
 }
 
 struct reviewed_passages : testing::Test {

@@ -249,7 +249,6 @@ TEST(parse_query, refuses_what_is_too_much) {
   EXPECT_EQ(problem(many), ""); // and the node around them
   EXPECT_NE(problem(many + "w"), "");
   EXPECT_NE(problem("\"" + many + "w\""), "");
-  EXPECT_NE(problem("a=\"" + std::string(300, 'k') + "\""), "");
   EXPECT_NE(problem("\"" + std::string(300, 'f') + "\"=1"), "");
 }
 

@@ -353,21 +353,6 @@ TEST_F(saved_text, other_versions_of_the_libraries_and_of_the_analyzer_are_named
   }
 }
 
-TEST_F(saved_text, a_value_that_was_indexed_by_other_rules_is_indexed_again) {
-  put("earlier", "indexed by 0.5.0", media_type::text);
-  put("current", "indexed by this version", media_type::text);
-  save();
-  EXPECT_EQ(restart(), 2u);
-  rewrite(disk, disk.content(path), [&](std::string& payload) {
-    const auto marked = [](std::uint32_t mark) {
-      const auto sum = crc32c("indexed by 0.5.0", static_cast<std::uint32_t>(media_type::text)) + mark;
-      return std::string(reinterpret_cast<const char*>(&sum), sizeof sum);
-    };
-    payload.replace(payload.find(marked(0x200)), 4, marked(0x100));
-  });
-  EXPECT_EQ(restart(), 1u);
-}
-
 TEST_F(saved_text, a_bit_flip_or_truncation_makes_loading_fail) {
   write_some(30);
   save();

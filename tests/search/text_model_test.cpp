@@ -61,7 +61,7 @@ struct model {
     return false;
   }
   static bool fact_fits(const field_fact& f, const query_node& n) {
-    if (n.tag == type::has_field) return f.field == n.field || f.field.starts_with(n.field + ".");
+    if (n.tag == type::has_field) return f.field == n.field || f.field.view().starts_with(n.field + ".");
     if (f.field != n.field) return false;
     if (n.tag == type::number) return f.tag == field_fact::type::number && compares(n.op, f.number, n.number);
     if (n.tag == type::boolean)

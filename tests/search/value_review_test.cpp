@@ -70,17 +70,10 @@ TEST(value_review, is_silent_for_binary_data_and_for_what_is_meant_to_be_bytes) 
   }
 }
 
-TEST(value_review, names_json_whose_fields_are_not_indexed) {
-  for (const auto* value : {R"({"a":1})", " [\n{\"a\":\"b\"}]\n"}) {
-    EXPECT_EQ(cause_of(value, text), "media_type");
-    EXPECT_TRUE(indexed(value, text).facts.empty());
-    EXPECT_EQ(cause_of(value, bytes, "Application/LD+JSON; charset=utf-8"), "media_type");
-    EXPECT_EQ(cause_of(value, json), "");
-    EXPECT_FALSE(indexed(value, json).facts.empty());
-  }
-  EXPECT_EQ(cause_of("a: 1", bytes, "application/yaml"), "media_type");
-  for (const auto* value : {"", "42", "[1, 2]", "{}", "{name}", "[a link](x)", R"({"a":1} and more)"})
-    EXPECT_EQ(cause_of(value, text), "") << value;
+TEST(value_review, names_text_that_is_stored_as_bytes_unless_it_is_a_record) {
+  EXPECT_EQ(cause_of("a: 1", bytes, "Application/YAML; charset=utf-8"), "media_type");
+  EXPECT_EQ(cause_of(R"({"a":1})", bytes, "application/ld+json"), "");
+  EXPECT_EQ(cause_of(R"({"a":1})", text), "");
 }
 
 TEST(value_review, warnings_follow_the_size_limit_and_omit_keys_and_types_that_are_not_indexed) {
@@ -97,45 +90,13 @@ TEST(value_review, warnings_follow_the_size_limit_and_omit_keys_and_types_that_a
   no_types.text_values = no_types.json_values = false;
   for (const auto& without : {other_keys, synonyms, no_types}) {
     EXPECT_EQ(cause_of("caf\xE9", bytes, {}, without), "");
-    EXPECT_EQ(cause_of(R"({"a":1})", text, {}, without), "");
-    EXPECT_EQ(cause_of(R"({"a":1})", bytes, "application/ld+json", without), "");
-    EXPECT_EQ(cause_of(std::string(2'000'000, 'a'), text, {}, without), "");
-  }
-}
-
-TEST(value_review, warns_of_fields_exactly_when_the_index_drops_one) {
-  std::mt19937_64 random{test_seed()};
-  for (auto fields = fields_per_document_max - 5; fields < fields_per_document_max + 5; ++fields) {
-    // Repeated names, nulls and overlong names are no further fields.
-    std::string value = "[{\"" + std::string(field_bytes_max + 1, 'n') + "\":1}";
-    for (std::size_t i = 0; i < fields; ++i) {
-      const auto name = "\"f" + std::to_string(i) + "\":";
-      value += ",{" + name + (random() % 2 == 0 ? "[1,true]" : R"({"g":"a:b"})") + "}";
-      if (random() % 4 == 0) value += ",{\"null\":null," + name + "null}";
-    }
-    value += R"(,{"last":1}])";
-    const bool dropped = indexed(value, json).facts.back().field != "last";
-    EXPECT_EQ(dropped, fields >= fields_per_document_max);
-    EXPECT_EQ(cause_of(value, json), dropped ? "fields" : "") << fields;
-  }
-}
-
-TEST(value_review, warns_of_an_array_whose_last_elements_are_not_indexed) {
-  for (const auto elements : {parts_per_document_max, parts_per_document_max + 1}) {
-    // Neither a comma in a string nor a null is a further element.
-    std::string value = R"({"a":[null,"b,c")";
-    for (std::size_t i = 1; i < elements; ++i)
-      value += ",1";
-    value += "]}";
-    const bool dropped = elements > parts_per_document_max;
-    EXPECT_EQ(indexed(value, json).is_partial, dropped);
-    EXPECT_EQ(cause_of(value, json), dropped ? "fields" : "") << elements;
+    EXPECT_EQ(cause_of("a: 1", bytes, "application/yaml", without), "");
   }
 }
 
 TEST(value_review, includes_nested_transactions) {
   transaction inner, outer;
-  inner.failure.emplace_back(put_operation{"k", blob{R"({"a":1})"sv}, text});
+  inner.failure.emplace_back(put_operation{"k", blob{"caf\xE9"sv}, bytes});
   outer.success.emplace_back(inner);
   const auto found = review_write(outer, with_defaults);
   ASSERT_NE(found, nullptr);
@@ -155,7 +116,7 @@ TEST(value_review, bounds_the_warnings_of_each_branch) {
   ASSERT_EQ(found->failure.texts.size(), write_warnings_max + 1);
   EXPECT_THAT(found->failure.texts.front(), HasSubstr(R"("k\x0a0")"));
   EXPECT_THAT(found->failure.texts.back(), HasSubstr(": 15"));
-  EXPECT_EQ(found->failure.counts, (warning_counts{25, 0, 0, 0}));
+  EXPECT_EQ(found->failure.counts, (warning_counts{25, 0, 0}));
 }
 
 } // namespace

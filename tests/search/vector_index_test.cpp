@@ -113,7 +113,7 @@ TEST(vector_index, refuses_invalid_vectors_and_keeps_the_old_ones) {
         {}, std::vector<float>(15, 1.f), std::vector<float>(17, 1.f), good, good};
     bad[3][7] = infinity;
     bad[4][15] = nan;
-    bad.push_back(std::vector<float>(16 * 65, 1.f)); // one more than passages_max
+    bad.push_back(std::vector<float>(16 * 2'049, 1.f)); // one more than passages_max
     if (m == vector_metric::cosine) bad.push_back(std::vector<float>(16, 0.f));
     if (m != vector_metric::cosine) bad.push_back(std::vector<float>(16, 2e16f));
     for (auto& v : bad) {

@@ -114,7 +114,7 @@ TEST(kept_vectors, a_patch_keeps_the_vector_exactly_if_a_comparison_of_both_valu
     put_embedded(d, before);
     write(d, {patch(changes)});
     const auto after = d.m.run(get_query{"k", {}}).items.at(0).value;
-    ASSERT_EQ(!vector_of(d).empty(), same_embedded_text(before, after.view(), {}))
+    ASSERT_EQ(!vector_of(d).empty(), same_embedded_text(before, after.view(), {}, d.m.level()))
         << before << " and " << changes;
   }
 }

@@ -44,6 +44,7 @@ public:
     if (first) return place->second = run(c);
     auto again = place->second;
     again.replayed = true;
+    again.cause.clear();
     return again;
   }
 
@@ -125,12 +126,19 @@ private:
     bool succeeded = std::all_of(t.compares.begin(), t.compares.end(), [&](auto& x) { return holds(x); });
     changes made{newest(), newest(), fates_};
     std::vector<operation_result> results;
-    for (auto& op : succeeded ? t.success : t.failure)
-      if (!lease_exists(op)) return answer(outcome::lease_unknown);
+    auto refusal = outcome::applied; // because of a value, which a missing lease or key outranks
     for (auto& op : succeeded ? t.success : t.failure) {
+      if (!lease_exists(op)) return answer(outcome::lease_unknown);
+      const auto* put = std::get_if<put_operation>(&op);
+      if (put && put->end == key_end::kept() && !made.now.contains(put->key)) {
+        auto refused = answer(outcome::key_absent);
+        refused.cause = "the key " + quoted_key(put->key) + " has no TTL to keep; it may have expired";
+        return refused;
+      }
       results.push_back(run(op, made));
-      if (made.code != outcome::applied) return answer(made.code);
+      if (refusal == outcome::applied) refusal = made.code;
     }
+    if (refusal != outcome::applied) return answer(refusal);
     if (made.wrote) history_.emplace(revision() + 1, std::move(made.now));
     past_fates_[revision()] = fates_ = std::move(made.fates);
     auto r = answer();

@@ -85,7 +85,8 @@ SUBFOLDER_MAY_INCLUDE = {
     "storage/state": ("storage/state/operations/operations.hpp",),
     "storage/state/operations": ("storage/state",),
     # An operation knows the values that it is made of, but not the transactions, commands and codecs that hold it.
-    "command/operations": ("command/format_version.hpp", "command/key_end.hpp", "command/key_ranges.hpp",
+    "command/operations": ("command/decimal.hpp", "command/format_version.hpp", "command/key_end.hpp",
+                           "command/key_ranges.hpp",
                            "command/key_value.hpp", "command/limits.hpp", "command/range_order.hpp", "command/vectors.hpp"),
     # Actors know each other only by their messages.
     "actors/messages": (),

@@ -122,7 +122,6 @@ void access_gate::decide(waiting_request& w) {
   if (auto why = unfit_vectors(ctx_, w.what))
     return why->kind == refusal_kind::invalid ? ctx_.answers.refuse(w.caller, w.what.id, *std::move(why))
                                               : deny(ctx_, w.what, w.caller, *std::move(why));
-  if (auto why = exposes_keys(ctx_, w.what)) return ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
   pass_(w.what, w.caller);
 }
 

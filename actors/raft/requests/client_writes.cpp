@@ -1,7 +1,7 @@
 #include "actors/raft/requests/client_writes.hpp"
 
 #include "actors/raft/requests/admission.hpp"
-#include "actors/raft/requests/model_checks.hpp"
+#include "actors/raft/requests/command_fitting.hpp"
 #include "actors/raft/requests/refusals.hpp"
 #include "command/codec.hpp"
 #include "command/command_pieces.hpp"
@@ -117,7 +117,9 @@ client_writes::client_writes(raft_context& ctx)
       costly_(ctx.options.write_work) {}
 
 void client_writes::accept(const request& r, const write_request& w, const answer_sink_actor& caller) {
-  auto command = with_model(ctx_, w.command);
+  auto fitted = fitted_command(ctx_, w, r.from.caller);
+  if (auto* why = std::get_if<refusal>(&fitted)) return ctx_.answers.refuse(caller, r.id, std::move(*why));
+  auto& command = std::get<blob>(fitted);
   if (auto why = refusal_by_level(ctx_, command)) return ctx_.answers.refuse(caller, r.id, *std::move(why));
   if (auto why = why_access_stays_on(ctx_.options, w.command.view()))
     return ctx_.answers.refuse(caller, r.id, *std::move(why));

@@ -30,37 +30,4 @@ std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r) 
   return refusal{refusal_kind::invalid, 0, fits.error().detail, true};
 }
 
-std::optional<refusal> exposes_keys(const raft_context& ctx, const request& r) {
-  const auto* write = std::get_if<write_request>(&r.body);
-  if (!write || !write->omits_prefix) return std::nullopt;
-  const auto decoded = decode_command(write->command.view());
-  const auto* change = decoded ? std::get_if<collection_change>(&decoded->body) : nullptr;
-  const auto* present = change && change->settings ? ctx.facts.collections.named(change->name) : nullptr;
-  if (!present || !is_exposed_by_move(present->settings, change->settings->prefix)) return std::nullopt;
-  // Whoever lacks this permission is denied when the entry is applied, and must not learn the prefix.
-  const auto* rights = ctx.facts.access.rights_of(r.from.caller);
-  if (!rights || !rights->has(permission::collections)) return std::nullopt;
-  const auto from = quoted_key(present->settings.prefix);
-  const auto to = quoted_key(change->settings->prefix);
-  return refusal{refusal_kind::invalid, 0,
-                 "without a prefix the collection " + change->name + " would move from " + from + " to " +
-                     to +
-                     ", and its keys would be indexed and embedded like all others; nothing was changed. "
-                     "Give the prefix " +
-                     from + " (--prefix) to keep it there, or " + to + " to move it"};
-}
-
-blob with_model(const raft_context& ctx, const blob& command) {
-  if (!has_body<collection_change>(command.view())) return command;
-  auto decoded = decode_command(command.view());
-  auto* change = decoded ? std::get_if<collection_change>(&decoded->body) : nullptr;
-  if (!change || !change->settings) return command;
-  auto& model = change->settings->model;
-  // Settings that were read say `"model": null`, and can be written back at any level.
-  if (model == embedding_model{} && ctx.cluster_level() < levels::collection_models) model.reset();
-  for (const auto& known : ctx.options.models)
-    if (!known.alias.empty() && model == named_model(known.alias)) model = known;
-  return encode_command(*decoded);
-}
-
 } // namespace troupe

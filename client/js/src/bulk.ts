@@ -26,6 +26,8 @@ export interface BulkSetOptions extends BulkOptions, Expiry {
   embed?: boolean | undefined;
   /** As in `set`, for the entries without a new vector. */
   keepVector?: boolean | undefined;
+  /** Likewise. */
+  dropVector?: boolean | undefined;
 }
 
 export function isSource(items: unknown): items is Source<unknown> {

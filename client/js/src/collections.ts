@@ -21,7 +21,7 @@ export interface ClientVectors {
   metric?: "cosine" | "inner_product" | "l2";
 }
 
-/** If both are left out, a collection keeps what it has. Null: the cluster's model. */
+/** Null: the cluster's model. */
 interface VectorSource {
   /** The name of a table in `[embedding.models]`. */
   model?: string | null;
@@ -31,6 +31,8 @@ interface VectorSource {
 export interface DropOptions extends CallOptions {
   /** Confirms that keys may lose the vectors that clients gave them. Otherwise that is a `Conflict`. */
   dropVectors?: boolean | undefined;
+  /** Confirms that keys which leave the collection may reach an index or a model that it kept them from. */
+  exposeKeys?: boolean | undefined;
 }
 
 export interface CollectionSettings extends VectorSource {
@@ -61,6 +63,9 @@ export interface CollectionSettings extends VectorSource {
   /** The language in whose alphabetical order strings are sorted. Null: by their bytes. */
   collation?: string | null;
 }
+
+/** A setting that is left out stays as it is, and null resets one. */
+export type CollectionChange = { [Name in keyof CollectionSettings]?: CollectionSettings[Name] | null };
 
 export interface Collection extends Required<Omit<CollectionSettings, keyof VectorSource>>, VectorSource {
   name: string;
@@ -100,21 +105,22 @@ function ruleInJson({ pin, hide, ...others }: Rule): object {
   };
 }
 
-function settingsInJson(settings: Partial<CollectionSettings>): object {
+function settingsInJson(settings: CollectionChange): object {
   const { prefix, rules, ...others } = settings;
-  return { ...snakeCased(others), prefix: prefix && boundInJson(prefix), rules: rules?.map(ruleInJson) };
+  return { ...snakeCased(others), prefix: prefix && boundInJson(prefix), rules: rules && rules.map(ruleInJson) };
 }
 
-function pathOf(name: string, { dropVectors }: DropOptions = {}): string {
-  return targetOf(`/v1/collections/${segment(name)}`, { drop_vectors: flag(dropVectors) });
+function pathOf(name: string, { dropVectors, exposeKeys }: DropOptions = {}): string {
+  const confirmed = { drop_vectors: flag(dropVectors), expose_keys: flag(exposeKeys) };
+  return targetOf(`/v1/collections/${segment(name)}`, confirmed);
 }
 
 export class Collections {
   /** @internal */
   constructor(private readonly transport: Transport) {}
 
-  /** Creates a collection, or replaces all its settings. Returns the revision. */
-  async put(name: string, settings: Partial<CollectionSettings> = {}, options: DropOptions = {}): Promise<number> {
+  /** Creates a collection, or changes the settings that are given. Returns the revision. */
+  async put(name: string, settings: CollectionChange = {}, options: DropOptions = {}): Promise<number> {
     const request = { ...withJson("PUT", pathOf(name, options), settingsInJson(settings)), write: true };
     return (await this.transport.json<{ revision: number }>(request, options, "revision")).revision;
   }

@@ -26,6 +26,8 @@ export interface ImportOptions extends CallOptions {
   /** Also delete the keys with the prefix that the file lacks. */
   sync?: boolean | undefined;
   maxDeletes?: number | undefined;
+  /** What becomes of the vectors that clients have stored for values which the import changes. */
+  vector?: "keep" | "drop" | undefined;
   format?: "csv" | "tsv" | "xlsx" | "json" | "jsonl" | "dump" | undefined;
   extension?: string | undefined;
   encoding?: string | undefined;

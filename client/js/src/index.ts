@@ -12,7 +12,15 @@ export type {
   SearchStatus,
   Usage,
 } from "./cluster.js";
-export type { ClientVectors, Collection, Collections, CollectionSettings, DropOptions, Rule } from "./collections.js";
+export type {
+  ClientVectors,
+  Collection,
+  CollectionChange,
+  Collections,
+  CollectionSettings,
+  DropOptions,
+  Rule,
+} from "./collections.js";
 export * from "./errors.js";
 export type { ImportOptions, ImportResult, ImportSource } from "./imports.js";
 export { parseJson, stringifyJson } from "./json.js";

@@ -14,11 +14,22 @@ export interface Conditions extends CallOptions {
   ifAbsent?: boolean | undefined;
 }
 
-export interface SetOptions extends Conditions, Expiry {
+/** Changing a value for which a client has stored a vector needs one of these. Otherwise `Conflict` is thrown. */
+export interface FormerVector {
+  /** That vector stays. */
+  keepVector?: boolean | undefined;
+  /** That vector goes. */
+  dropVector?: boolean | undefined;
+}
+
+export function formerVector({ keepVector, dropVector }: FormerVector): "keep" | "drop" | undefined {
+  if (keepVector && dropVector) throw new InvalidRequest("give keepVector or dropVector, not both");
+  return keepVector ? "keep" : dropVector ? "drop" : undefined;
+}
+
+export interface SetOptions extends Conditions, Expiry, FormerVector {
   /** Semantic search finds the value as soon as the call returns, and not a little later. */
   embed?: boolean | undefined;
-  /** The vector that a client has stored for the former value stays. */
-  keepVector?: boolean | undefined;
 }
 
 export const CONDITIONS = ["ifRevision", "ifAbsent"];
@@ -40,7 +51,7 @@ export function embedQuery(embed: boolean | undefined): Query {
 
 export function put(key: Key, value: unknown, options: SetOptions, query: Query = {}): Request {
   const { content, mediaType } = encode(value);
-  const vector = options.keepVector ? "keep" : undefined;
+  const vector = formerVector(options);
   const target = keyTarget(key, { ...embedQuery(options.embed), ...expiryOf(options), vector, ...query });
   return {
     method: "PUT",

@@ -94,13 +94,13 @@ export interface SearchParameters {
   distinct?: string | undefined;
   /** With `distinct`: so many hits of each group. `limit` and `total` count groups. */
   groupSize?: number | undefined;
-  /** By meaning, only the values that are near the query. */
+  /** By meaning, only the values that are near the query. That is the default with `sort` or `facets`. */
   relevant?: boolean | undefined;
   /** As `relevant`, but judged among the values that pass the filter. */
   relevantAfterFilter?: boolean | undefined;
   /** Values with only some of the words follow where fewer than so many have all. */
   fill?: number | undefined;
-  /** A value that lacks only stop words counts as having all the words. */
+  /** False: a value needs the stop words too, to count as having all the words. */
   optionalStopWords?: boolean | undefined;
   near?: Near | undefined;
   box?: Box | undefined;

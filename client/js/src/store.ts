@@ -33,7 +33,7 @@ export interface RawItem extends Pick<Item, "mediaType" | "modRevision" | "ttl" 
 }
 
 type DeleteOptions = Omit<keys.Conditions, "ifAbsent">;
-const SETTING = [...keys.CONDITIONS, ...EXPIRY, "embed", "keepVector"];
+const SETTING = [...keys.CONDITIONS, ...EXPIRY, "embed", "keepVector", "dropVector"];
 
 export class Store {
   /** @internal */
@@ -146,13 +146,13 @@ export class Store {
 
   /** Stores the members of an object, or pairs of key and value: all at one revision, unless `batch` is given. */
   async bulkSet(items: Source<Entry> | Record<string, unknown>, options: BulkSetOptions = {}): Promise<number> {
-    checkNames(options, ...EXPIRY, "embed", "batch", "keepVector");
+    checkNames(options, ...EXPIRY, "embed", "batch", "keepVector", "dropVector");
     if (typeof items !== "object") throw new InvalidRequest("items is an object, or has pairs of a key and a value");
-    const { ttl, lease, keepVector } = options;
+    const { ttl, lease, keepVector, dropVector } = options;
     const shown = (entry: unknown) => {
       if (!Array.isArray(entry)) throw new InvalidRequest("items is an object, or has pairs of a key and a value");
       const [key, value, vector] = entry as unknown as Entry;
-      return transactions.putInJson({ key, value, vector, keepVector, ttl, lease });
+      return transactions.putInJson({ key, value, vector, keepVector, dropVector, ttl, lease });
     };
     const target = targetOf("/v1/bulk", keys.embedQuery(options.embed));
     const entries: Source<unknown> = isSource(items) ? items : Object.entries(items);

@@ -1,7 +1,7 @@
 // Transactions: what they compare and do, and their results.
 
 import { InvalidRequest, ServerError } from "./errors.js";
-import { embedQuery, mergePatch } from "./keys.js";
+import { type FormerVector, formerVector, embedQuery, mergePatch } from "./keys.js";
 import { checkNames, EXPIRY, type Expiry, expiryOf, type LeaseRef, wholeNumber } from "./options.js";
 import { flag, post, type Request, targetOf } from "./protocol.js";
 import { type Bounds, boundsOf, boundsToDelete, type RangeToDelete } from "./ranges.js";
@@ -41,7 +41,8 @@ interface Operations {
   range: Bounds & { prefix?: Key; limit?: number; reverse?: boolean; keysOnly?: boolean; count?: boolean };
   /** Result: whether the key was created. */
   put: Expiry &
-    Previous & { key: Key; value: unknown; vector?: Vectors | null | undefined; keepVector?: boolean | undefined };
+    Previous &
+    FormerVector & { key: Key; value: unknown; vector?: Vectors | null | undefined };
   /** `value` is a JSON Merge Patch. Result: whether the key was created. */
   patch: { key: Key; value: object; vector?: Vectors | undefined };
   /** Result: the sum. */
@@ -95,7 +96,7 @@ const TARGETS: Record<string, string> = { modRevision: "mod_revision", createRev
 const MEMBERS: Record<keyof Operations, string[]> = {
   get: ["key"],
   range: ["prefix", "start", "end", "limit", "reverse", "keysOnly", "count"],
-  put: ["key", "value", "vector", "keepVector", "previous", ...EXPIRY],
+  put: ["key", "value", "vector", "keepVector", "dropVector", "previous", ...EXPIRY],
   patch: ["key", "value", "vector"],
   incr: ["key", "by", ...EXPIRY],
   touch: ["key", ...EXPIRY],
@@ -169,8 +170,8 @@ function boundsInJson(bounds: Record<string, Key>): object {
 }
 
 export function putInJson(put: Operations["put"]): object {
-  const { key, value, vector, keepVector, previous } = put;
-  const vectors = vector ? vectorsInJson(vector) : keepVector && { vector: "keep" };
+  const { key, value, vector, previous } = put;
+  const vectors = vector ? vectorsInJson(vector) : { vector: formerVector(put) };
   return { key: keyInJson(key), ...valueInJson(value), ...expiryOf(put), ...vectors, previous: flag(previous) };
 }
 

@@ -54,7 +54,8 @@ describe("keys", LIMIT, () => {
         VALUES,
       );
     assert.equal(await db.get("absent"), undefined);
-    assert.match(warnings.join(), /JSON/);
+    await db.set("v/one", Buffer.from("Café", "latin1"));
+    assert.match(warnings.join(), /UTF-8/);
   });
 
   it("takes any text or bytes as a key", async () => {

@@ -212,10 +212,10 @@ describe("options of searches", LIMIT, () => {
     const names = { "red shoes": 11, "red hat": 5, "blue shoes": 5, "green coat": 40 };
     for (const [name, count] of Object.entries(names))
       await db.bulkSet(Array.from({ length: count }, (_, at) => [`w/${name}${at}`, { name, size: sizeOf(at) }]));
-    // 11 values have both words: more than the least `fill`, and fewer than a page of 12.
+    // 11 values have both words: more than the default of `fill`, and fewer than a page of 12.
     for (const [indexName, hitsPerPage, options, count] of [
       ["w", 5, { fill: undefined }, 2],
-      ["w", 12, { fill: undefined }, 6],
+      ["w", 12, { fill: undefined }, 2],
       ["w:size", 12, { fill: undefined }, 2],
       ["w", 12, {}, 2],
     ]) {

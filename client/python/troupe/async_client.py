@@ -83,6 +83,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         if_absent: bool = False,
         embed: bool = False,
         keep_vector: bool = False,
+        drop_vector: bool = False,
     ) -> int:
         """Stores a value and returns the revision at which it was written.
 
@@ -91,11 +92,14 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         nothing. With ``embed`` a semantic search finds the value as soon as this method returns; otherwise a little later.
 
         The key is deleted after ``ttl``, a number of seconds, a timedelta or a text such as "30s" or "7d", or together with a
-        ``lease``. Without both it lasts, also if it had an end before; with ``ttl="keep"`` it keeps that.
+        ``lease``. Without both it lasts, also if it had an end before; with ``ttl="keep"`` it keeps that,
+        and must still exist.
 
-        A vector that a client has stored for the former value is dropped, unless ``keep_vector`` is set.
+        To change a value for which a client has stored a vector, set ``keep_vector`` or ``drop_vector``; otherwise this
+        raises Conflict.
         """
-        answer = await self._call_with(lease, protocol.put(key, value, if_revision, if_absent, embed, ttl, lease, keep_vector))
+        vector = protocol.former_vector(keep_vector, drop_vector)
+        answer = await self._call_with(lease, protocol.put(key, value, if_revision, if_absent, embed, ttl, lease, vector))
         return protocol.written_revision(answer)
 
     async def get(self, key: Key, default: Any = None, *, revision: Optional[int] = None, stale: bool = False) -> Any:
@@ -157,9 +161,11 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         if_absent: bool = False,
         embed: bool = False,
         keep_vector: bool = False,
+        drop_vector: bool = False,
     ) -> Optional[Item]:
         """As ``set``, but returns what the key had before, or None. Needs read permission too, and may raise ResultLost."""
-        request = previous.ask(protocol.put(key, value, if_revision, if_absent, embed, ttl, lease, keep_vector))
+        vector = protocol.former_vector(keep_vector, drop_vector)
+        request = previous.ask(protocol.put(key, value, if_revision, if_absent, embed, ttl, lease, vector))
         return previous.of_put(previous.result_in(await self._call_with(lease, request)))
 
     async def get_and_delete(self, key: Key, *, if_revision: Optional[int] = None) -> Optional[Item]:
@@ -195,6 +201,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         ttl: Optional[Duration] = None,
         lease: Union[int, AsyncLease, None] = None,
         keep_vector: bool = False,
+        drop_vector: bool = False,
     ) -> int:
         """Stores a dict, or pairs of key and value, at one revision, or none of them; returns the revision.
 
@@ -203,9 +210,11 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         With ``embed`` a write has at most 256 items, so more need ``batch``.
 
         ``vectors`` maps some or all of the keys to a vector or to several, where clients supply the vectors.
-        ``ttl`` and ``lease`` are those of ``set``, for all items; ``keep_vector`` is for those without a new vector.
+        ``ttl`` and ``lease`` are those of ``set``, for all items. ``keep_vector`` and ``drop_vector`` are for those
+        without a new vector.
         """
-        bulk = protocol.BulkSet(vectors, embed, batch, {**end_of(ttl, lease), **protocol.kept_vector(keep_vector)})
+        former = protocol.former_vector(keep_vector, drop_vector)
+        bulk = protocol.BulkSet(vectors, embed, batch, {**end_of(ttl, lease), **former})
         return await self._write_all(bulk, items.items() if isinstance(items, Mapping) else items, lease)
 
     async def bulk_delete(self, keys: Union[Iterable[Key], AsyncIterable[Key]], *, batch: Optional[int] = None) -> int:

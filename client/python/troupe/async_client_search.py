@@ -6,7 +6,7 @@ from typing import Any, AsyncIterator, Dict, Iterable, List, Literal, Mapping, O
 
 from . import collection, protocol, search, where
 from .async_client_base import AsyncClientBase
-from .collection import Collection, Keep, Rule
+from .collection import Collection, Keep, Rule, Setting
 from .ends import Duration
 from .errors import InvalidRequest, TroupeError
 from .guesses import with_keyword_hints
@@ -51,7 +51,7 @@ class AsyncSearchMethods(AsyncClientBase):
         collection: Optional[str] = None,
         distinct: Optional[str] = None,
         select: Optional[Sequence[str]] = None,
-        relevant: bool = False,
+        relevant: Optional[bool] = None,
         fill: Optional[int] = None,
         near: Optional[Near] = None,
         box: Optional[Box] = None,
@@ -65,7 +65,7 @@ class AsyncSearchMethods(AsyncClientBase):
         keys: Optional[Iterable[Key]] = None,
         ef: Optional[int] = None,
         text_fallback: bool = False,
-        optional_stop_words: bool = False,
+        optional_stop_words: Optional[bool] = None,
     ) -> SearchResult:
         """Searches values by words (``mode="text"``, the default), by meaning ("semantic") or by both ("hybrid").
 
@@ -75,9 +75,10 @@ class AsyncSearchMethods(AsyncClientBase):
         be the beginning of one. ``sort`` orders by up to four fields: "price:desc,name", ["price", "@revision:desc"].
         Without ``q``, or with "*", all values that pass ``filter`` are found. The result's ``warnings`` name unknown
         fields. ``min_similarity`` is the least score with which a value is found by its meaning; ``relevant`` chooses
-        one. ``distinct`` gives one hit for each value of a field, and ``select`` only these members of JSON values.
-        Values with some of the words follow where fewer than ``fill`` have all: by default ``limit``, at least 10.
-        With ``optional_stop_words``, a value that lacks only stop words counts as having all.
+        one, by default where there is a sort or a facet.
+        ``distinct`` gives one hit for each value of a field, and ``select`` only these members of JSON values.
+        Values with some of the words follow where fewer than ``fill`` have all: by default 10, or 1 with ``sort``.
+        A value that lacks only stop words counts as having all, unless ``optional_stop_words`` is False.
 
         ``min_similarity="auto"`` fits the model. ``near`` and ``box`` find values by their points, and with ``near``
         ``sort="@distance"`` puts the nearest first. ``boost`` multiplies scores: ["in_stock=true^2", "sold^1.5"].
@@ -104,7 +105,7 @@ class AsyncSearchMethods(AsyncClientBase):
         wait = search.wait_of(timeout, self._settings)
         body = search.body_of(
             wait, prefix=prefix, fields=fields, facets=facets, vector=vector, wait_vectors=wait_vectors,
-            collection=collection, distinct=distinct, select=select, relevant=relevant or None, fill=fill,
+            collection=collection, distinct=distinct, select=select, relevant=relevant, fill=fill,
             q=q, mode=mode, syntax=syntax, typos=bool(typos), as_you_type=as_you_type, sort=sort, limit=limit,
             offset=offset, filter=filter, consistency=consistency, min_revision=min_revision,
             explain=explain, values=values, highlights=highlights, text_weight=text_weight, vector_weight=vector_weight,
@@ -112,7 +113,7 @@ class AsyncSearchMethods(AsyncClientBase):
             near=near, box=box, boost=boost, collation=collation, group_size=group_size,
             relevant_after_filter=relevant_after_filter or None, passages=passages, like=like, keys=keys, ef=ef,
             include_vectors=include_vectors or None, text_fallback=text_fallback or None,
-            optional_stop_words=optional_stop_words or None,
+            optional_stop_words=optional_stop_words,
         )  # fmt: skip
         request = protocol.post("/v1/search", body, write=False, waits=wait)
         answer = await self._transport.call(request)
@@ -123,8 +124,8 @@ class AsyncSearchMethods(AsyncClientBase):
     ) -> AsyncIterator[SearchResult]:
         """Iterates over the pages of a search, with up to ``limit`` hits each. Takes the arguments of ``search``.
 
-        They show the results of the first request, up to 10,000 hits. Raises CursorGone if the node that has them is
-        lost, or was not asked for a minute.
+        They show the results of the first request. Raises BadSearch after 10,000 hits if there are more, and CursorGone
+        if the node that has them is lost, or was not asked for a minute.
         """
         if limit == 0 or options.keys() & {"paged", "cursor"}:
             raise InvalidRequest("search_pages needs a limit above 0, and sets paged and cursor itself")
@@ -216,27 +217,28 @@ class AsyncSearchMethods(AsyncClientBase):
     async def put_collection(
         self,
         name: str,
-        prefix: Optional[Key] = None,
+        prefix: Setting[Key] = Keep.KEEP,
         *,
-        index: bool = True,
-        fields: Sequence[str] = (),
-        embed: Union[bool, Sequence[str]] = True,
-        language: Optional[str] = None,
-        synonyms: Sequence[str] = (),
-        tie_break: Optional[str] = None,
-        geo: Sequence[str] = (),
-        html: Sequence[str] = (),
-        infix: Sequence[str] = (),
-        boost: Sequence[str] = (),
-        rules: Sequence[Rule] = (),
-        collation: Optional[str] = None,
-        html_text: bool = False,
-        model: Union[str, None, Keep] = Keep.KEEP,
-        client_vectors: Union[Mapping[str, Any], None, Keep] = Keep.KEEP,
+        index: Setting[bool] = Keep.KEEP,
+        fields: Setting[Sequence[str]] = Keep.KEEP,
+        embed: Setting[Union[bool, Sequence[str]]] = Keep.KEEP,
+        language: Setting[str] = Keep.KEEP,
+        synonyms: Setting[Sequence[str]] = Keep.KEEP,
+        tie_break: Setting[str] = Keep.KEEP,
+        geo: Setting[Sequence[str]] = Keep.KEEP,
+        html: Setting[Sequence[str]] = Keep.KEEP,
+        infix: Setting[Sequence[str]] = Keep.KEEP,
+        boost: Setting[Sequence[str]] = Keep.KEEP,
+        rules: Setting[Sequence[Rule]] = Keep.KEEP,
+        collation: Setting[str] = Keep.KEEP,
+        html_text: Setting[bool] = Keep.KEEP,
+        model: Setting[str] = Keep.KEEP,
+        client_vectors: Setting[Mapping[str, Any]] = Keep.KEEP,
         drop_vectors: bool = False,
+        expose_keys: bool = False,
     ) -> None:
-        """Gives the keys with ``prefix`` (by default the name and a slash) their own index, or replaces all its
-        settings.
+        """Gives the keys with ``prefix`` (by default the name and a slash) their own index, or changes the settings
+        that are given. The others stay, and None resets one.
 
         ``fields`` are searched, with weights as in "title^3"; none means all. ``embed`` may name the fields that are
         embedded. ``synonyms`` are rules like "tv, television". ``tie_break`` orders equal hits, as in
@@ -248,19 +250,21 @@ class AsyncSearchMethods(AsyncClientBase):
         and hide keys. With ``html_text`` whole text values are HTML.
 
         ``model`` names a table of ``[embedding.models]``. With ``client_vectors={"dimension": 512, "metric": "l2"}``
-        clients supply the vectors. Without both the collection keeps what it has, and None resets it to the cluster's
-        model. A change that drops the vectors of clients raises Conflict unless ``drop_vectors`` is set.
+        clients supply the vectors. A change that drops the vectors of clients raises Conflict unless ``drop_vectors``
+        is set. So does one that takes keys out of a collection which keeps them from the index, unless ``expose_keys``
+        is set.
         """
-        request = collection.put(
-            name, prefix, index, fields, embed, language, synonyms, tie_break,
-            geo=geo, html=html, infix=infix, boost=boost, rules=rules, collation=collation, html_text=html_text,
-            model=model, client_vectors=client_vectors, drop_vectors=drop_vectors,
+        settings = dict(
+            prefix=prefix, index=index, fields=fields, embed=embed, language=language, synonyms=synonyms,
+            tie_break=tie_break, geo=geo, html=html, infix=infix, boost=boost, rules=rules, collation=collation,
+            html_text=html_text, model=model, client_vectors=client_vectors,
         )  # fmt: skip
+        request = collection.put(name, settings, drop_vectors, expose_keys)
         protocol.json_in(await self._transport.call(request))
 
-    async def remove_collection(self, name: str, *, drop_vectors: bool = False) -> bool:
-        """Removes a collection; its keys stay. Returns whether it existed. ``drop_vectors``: see ``put_collection``."""
-        return collection.was_removed(await self._transport.call(collection.remove(name, drop_vectors)))
+    async def remove_collection(self, name: str, *, drop_vectors: bool = False, expose_keys: bool = False) -> bool:
+        """Removes a collection; its keys stay. Returns whether it existed. For the options see ``put_collection``."""
+        return collection.was_removed(await self._transport.call(collection.remove(name, drop_vectors, expose_keys)))
 
     async def collection(self, name: str) -> Optional[Collection]:
         """The settings of a collection, with counts and progress in one node's index. None if there is none."""

@@ -17,9 +17,13 @@ T = TypeVar("T")
 
 
 class Keep(enum.Enum):
-    """The default of a setting for which None means to reset it."""
+    """The default of a setting that is not named, and so stays. None resets it."""
 
     KEEP = enum.auto()
+
+
+#: A new value of a setting, None to reset it, or KEEP.
+Setting = Union[T, None, Keep]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -61,53 +65,25 @@ class Collection:
     client_vectors: Optional[Dict[str, Any]] = None  #: "dimension" and "metric"
 
 
-def put(
-    name: str,
-    prefix: Optional[Key],
-    index: bool,
-    fields: Sequence[str],
-    embed: Union[bool, Sequence[str]],
-    language: Optional[str],
-    synonyms: Sequence[str],
-    tie_break: Optional[str],
-    *,
-    geo: Sequence[str] = (),
-    html: Sequence[str] = (),
-    infix: Sequence[str] = (),
-    boost: Sequence[str] = (),
-    rules: Sequence[Rule] = (),
-    collation: Optional[str] = None,
-    html_text: bool = False,
-    model: Union[str, None, Keep] = Keep.KEEP,
-    client_vectors: Union[Mapping[str, Any], None, Keep] = Keep.KEEP,
-    drop_vectors: bool = False,
-) -> Request:
-    body: Dict[str, Any] = {
-        "index": index,
-        "fields": _listed("fields", fields),
-        "embed": embed if isinstance(embed, bool) else _listed("embed", embed),
-        "language": language,
-        "synonyms": _listed("synonyms", synonyms),
-        "tie_break": tie_break,
-        "geo": _listed("geo", geo),
-        "html": _listed("html", html),
-        "infix": _listed("infix", infix),
-        "boost": _listed("boost", boost),
-        "rules": [_rule_in_json(rule) for rule in _listed("rules", rules)],
-        "collation": collation,
-        "html_text": html_text,
-    }
-    if model is not Keep.KEEP:
-        body["model"] = model
-    if client_vectors is not Keep.KEEP:
-        body["client_vectors"] = dict(client_vectors) if isinstance(client_vectors, Mapping) else client_vectors
-    if prefix is not None:
-        body["prefix"] = key_in_json(prefix) if prefix else ""
-    return dataclasses.replace(post(_path(name, drop_vectors), body), method="PUT")
+def put(name: str, settings: Mapping[str, Any], drop_vectors: bool, expose_keys: bool) -> Request:
+    body = {key: _setting_in_json(key, value) for key, value in settings.items() if value is not Keep.KEEP}
+    return dataclasses.replace(post(_path(name, drop_vectors, expose_keys), body), method="PUT")
 
 
-def remove(name: str, drop_vectors: bool) -> Request:
-    return Request("DELETE", _path(name, drop_vectors), write=True)
+def _setting_in_json(name: str, value: Any) -> Any:
+    if value is None or (name == "embed" and isinstance(value, bool)):
+        return value
+    if name == "prefix":
+        return key_in_json(value) if value else ""
+    if name == "rules":
+        return [_rule_in_json(rule) for rule in _listed(name, value)]
+    if name in ("fields", "embed", "synonyms", "geo", "html", "infix", "boost"):
+        return _listed(name, value)
+    return dict(value) if isinstance(value, Mapping) else value
+
+
+def remove(name: str, drop_vectors: bool, expose_keys: bool) -> Request:
+    return Request("DELETE", _path(name, drop_vectors, expose_keys), write=True)
 
 
 def get(name: str) -> Request:
@@ -157,10 +133,12 @@ def _rule_from_json(shown: Dict[str, Any]) -> Rule:
     return Rule(field(shown, "query"), pin, hide, field(shown, "contains"))
 
 
-def _path(name: str, drop_vectors: bool = False) -> str:
+def _path(name: str, drop_vectors: bool = False, expose_keys: bool = False) -> str:
     if not name:
         raise InvalidRequest("a collection needs a name")
-    return "/v1/collections/" + quote(name, safe="") + ("?drop_vectors=true" if drop_vectors else "")
+    confirmed = {"drop_vectors": drop_vectors, "expose_keys": expose_keys}
+    flags = [flag + "=true" for flag, is_set in confirmed.items() if is_set]
+    return "/v1/collections/" + quote(name, safe="") + ("?" + "&".join(flags) if flags else "")
 
 
 def _listed(name: str, items: Sequence[T]) -> List[T]:

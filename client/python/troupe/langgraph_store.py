@@ -156,7 +156,8 @@ class TroupeStore(BaseStore):
         if self.embeddings is None:
             return Put(key, {**value, "text": texts}, ttl=ttl), size + sum(len(text.encode()) for text in texts)
         own = [vectors[text] for text in texts]
-        return Put(key, value, own or None, ttl=ttl), size + _BYTES_OF_A_NUMBER * sum(map(len, own))
+        put = Put(key, value, own or None, ttl=ttl, drop_vector=former is not None and not own)
+        return put, size + _BYTES_OF_A_NUMBER * sum(map(len, own))
 
     def _texts(self, op: PutOp) -> list[str]:
         if op.value is None or op.index is False or not self._takes_queries:

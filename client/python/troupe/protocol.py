@@ -80,16 +80,19 @@ def item_of(shown: Dict[str, Any]) -> Item:
 
 def put(
     key: Key, value: Any, if_revision: Optional[int], if_absent: bool, embed: bool, ttl: Optional[Duration], lease: Any,
-    keep_vector: bool = False,
+    vector: Optional[Mapping[str, str]] = None,
 ) -> Request:
     media_type, body = values.encode(value)
     headers = {"Content-Type": media_type, **_conditions(if_revision, if_absent)}
-    query = {**({"embed": "sync"} if embed else {}), **end_of(ttl, lease), **kept_vector(keep_vector)}
+    query = {**({"embed": "sync"} if embed else {}), **end_of(ttl, lease), **(vector or {})}
     return Request("PUT", _key_path(key) + _query(query), body, headers, write=True)
 
 
-def kept_vector(keep: bool) -> Dict[str, str]:
-    return {"vector": "keep"} if keep else {}
+def former_vector(keep: bool, drop: bool) -> Dict[str, str]:
+    """Says what becomes of the vector that a client has stored for the former value."""
+    if keep and drop:
+        raise InvalidRequest("give keep_vector or drop_vector, not both")
+    return {"vector": "keep" if keep else "drop"} if keep or drop else {}
 
 
 def patch(key: Key, changes: Dict[str, Any], if_revision: Optional[int], if_absent: bool) -> Request:

@@ -11,7 +11,7 @@ from . import previous, values
 from .ends import Duration, end_of
 from .errors import InvalidRequest, ServerError
 from .http1 import Answer
-from .protocol import Item, bounds_to_delete, embed_query, field, item_of, json_in, kept_vector, merge_patch, post
+from .protocol import Item, bounds_to_delete, embed_query, field, former_vector, item_of, json_in, merge_patch, post
 from .retries import Request
 from .values import Key, whole_number
 from .vectors import Vectors, vectors_in_json
@@ -45,6 +45,7 @@ class Put:
     lease: Any = None
     previous: bool = False
     keep_vector: bool = False  #: as in ``set``, if there is no new vector
+    drop_vector: bool = False  #: likewise
 
 
 @dataclass(frozen=True)
@@ -215,7 +216,8 @@ def _vector(one: Union[Put, Patch]) -> Dict[str, Any]:
 
 def _operation(one: Operation) -> Dict[str, Any]:
     if isinstance(one, Put):
-        item = {**values.bulk_item(one.key, one.value), **end_of(one.ttl, one.lease), **kept_vector(one.keep_vector)}
+        former = former_vector(one.keep_vector, one.drop_vector)
+        item = {**values.bulk_item(one.key, one.value), **end_of(one.ttl, one.lease), **former}
         return {"put": {**item, **_vector(one), **_flags(one, "previous")}}
     if isinstance(one, Delete):
         return {"delete": {"key": values.key_in_json(one.key), **_flags(one, "previous")}}

@@ -200,7 +200,6 @@ export interface Search {
   like?: WireKey;
   as_you_type?: boolean;
   fill?: number;
-  optional_stop_words?: boolean;
   relevant?: boolean;
   relevant_after_filter?: boolean;
   min_similarity?: "auto";
@@ -257,28 +256,32 @@ export const collections = (): Action => ({
   ...calls("collections", "collections.list", argumentsOf([]), true),
 });
 
+/** A parameter with which a change of a collection confirms a loss. */
+export type Confirmation = "drop_vectors" | "expose_keys";
+
 /** The target and the arguments of a change of a collection. */
-function collectionChange(name: string, settings: object, dropVectors: boolean): [string, Code] {
+function collectionChange(name: string, settings: object, confirmed: Confirmation[]): [string, Code] {
   const [path, args] = [named("/v1/collections", name), argumentsOf([name], settings)];
-  return dropVectors ? [`${path}?drop_vectors=true`, argumentsOf([args], { drop_vectors: true })] : [path, args];
+  if (confirmed.length === 0) return [path, args];
+  const query = confirmed.map((flag) => `${flag}=true`).join("&");
+  return [`${path}?${query}`, argumentsOf([args], Object.fromEntries(confirmed.map((flag) => [flag, true])))];
 }
 
-export function putCollection(name: string, settings: CollectionSettings, dropVectors = false): Action {
+export function putCollection(name: string, settings: CollectionSettings, confirmed: Confirmation[] = []): Action {
   const key = (wire: WireKey) => keyCode(fromWire(wire));
   const rules = settings.rules.map((rule) =>
     instanceOf("Rule", { ...rule, pin: rule.pin.map(key), hide: rule.hide.map(key) }),
   );
-  const all = Object.entries({ ...settings, prefix: key(settings.prefix), rules });
-  const given = all.filter(([, value]) => value !== null && !(Array.isArray(value) && value.length === 0));
-  const [path, args] = collectionChange(name, { ...Object.fromEntries(given), model: settings.model }, dropVectors);
+  // Empty settings are named too, because the others stay as they are.
+  const [path, args] = collectionChange(name, { ...settings, prefix: key(settings.prefix), rules }, confirmed);
   return {
     ...withJson("PUT", path, settings),
     ...calls("put_collection", "collections.put", args),
   };
 }
 
-export function removeCollection(name: string, dropVectors: boolean): Action {
-  const [path, args] = collectionChange(name, {}, dropVectors);
+export function removeCollection(name: string, confirmed: Confirmation[]): Action {
+  const [path, args] = collectionChange(name, {}, confirmed);
   return { method: "DELETE", target: path, ...calls("remove_collection", "collections.delete", args) };
 }
 

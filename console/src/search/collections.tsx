@@ -115,8 +115,11 @@ export function CollectionsPage() {
           title={`Delete the collection ${deleting.name}?`}
           verb="Delete"
           danger
-          drops={Boolean(deleting.client_vectors) && deleting.vectors > 0}
-          action={(dropVectors) => actions.removeCollection(deleting.name, dropVectors)}
+          known={{
+            drop_vectors: Boolean(deleting.client_vectors) && deleting.vectors > 0,
+            expose_keys: !deleting.index,
+          }}
+          action={(confirmed) => actions.removeCollection(deleting.name, confirmed)}
           onDone={done("The collection was deleted.")}
           onClose={close}
         >

@@ -182,25 +182,14 @@ export function searchOf(query: Query, byMeaning: boolean): actions.Search {
     ...placeOf(query.place),
     boost: boosts.length > 0 ? boosts : undefined,
     sort: sortOf(query) || undefined,
+    // Otherwise a sort takes only the values with all the words, if there are any.
+    fill: typed && query.distant && sortOf(query) ? REACHABLE_HITS : undefined,
     ...(query.group && { distinct: query.group, group_size: GROUP_SIZE }),
     limit: PAGE,
     offset: query.page * PAGE || undefined,
     explain: typed || boosts.length > 0 || undefined,
     ...(query.like && { q: "", like: toWire(query.like), mode: "semantic", explain: true }),
   };
-}
-
-/**
- * A sort would put a cheap rope before the sleeping bags, so it takes only the values with all the words, if there are
- * any. The filter has no part in that decision, or ticking a facet could bring in other values.
- */
-async function narrowedForSorting(query: Query, find: (search: actions.Search) => Promise<Found>) {
-  const strict = { ...searchOf(query, false), fill: 0, optional_stop_words: true };
-  if (!strict.sort || strict.q === "*" || query.distant || strict.mode === "semantic") return undefined;
-  const { q, as_you_type, fill, optional_stop_words, collection, prefix } = strict;
-  const words = { q, as_you_type, fill, optional_stop_words };
-  const probe = await find({ ...words, collection, prefix, limit: 1, values: false, highlights: false });
-  return probe.total > 0 ? strict : undefined;
 }
 
 /** Undefined: a search by words would fail too. */
@@ -234,13 +223,19 @@ async function filled(first: Found, search: actions.Search, find: (search: actio
   return { ...first, hits: hits.slice(0, PAGE) };
 }
 
+/** How many hits, or groups, a search can return. */
+export const reachable = ({ group_size = 1 }: actions.Search) => Math.floor(REACHABLE_HITS / group_size);
+
 /** All that a cursor reaches, as it was at the first page. */
 export async function* hitsOf(search: actions.Search, signal: AbortSignal): AsyncGenerator<Hit[]> {
-  // The first limit stays, because it decides whether partial matches count.
   const first = { ...search, offset: undefined, explain: undefined, highlights: false, paged: true };
   let found = await ask<Found>(actions.search(first), { signal });
-  for (yield found.hits.flatMap(withGroup); found.cursor; yield found.hits.flatMap(withGroup))
+  for (let left = reachable(search); ; ) {
+    yield found.hits.flatMap(withGroup);
+    left -= found.hits.length;
+    if (!found.cursor || left === 0) return;
     found = await ask<Found>(actions.nextHits(found.cursor, EXPORT_PAGE), { signal });
+  }
 }
 
 /**
@@ -256,7 +251,7 @@ export async function runQuery(
   const find = (search: actions.Search) => ask<Found>(actions.search(search), { signal });
   const sameData = last?.query.collection === query.collection && last.query.prefix === query.prefix;
   let wordsOnly = sameData && !query.like ? last.wordsOnly : undefined;
-  let search: actions.Search = (await narrowedForSorting(query, find)) ?? searchOf(query, !wordsOnly);
+  let search: actions.Search = searchOf(query, !wordsOnly);
   let first = await find(search).catch((error: unknown) => {
     wordsOnly = whyWordsOnly(error);
     if (search.mode === "text" || search.like || !wordsOnly) throw error;

@@ -13,14 +13,12 @@ import { Copyable } from "../ui/copy";
 import { Empty, Notice } from "../ui/feedback";
 import { GroupView, HitTable, HitView } from "./hit";
 import type { Query, Results } from "./query";
-import { GROUP_SIZE, hitsOf, isNarrowed, keysWithVector, PAGE, REACHABLE_HITS } from "./query";
+import { GROUP_SIZE, hitsOf, isNarrowed, keysWithVector, PAGE, reachable } from "./query";
 
 /** Vectors are large, so they are not read while somebody types. */
 const VECTORS_PAUSE_MS = 300;
 /** A warning that is no mistake of the user. */
 const OTHER_MODEL = /^the vectors of (.+) are not searched/;
-/** Its remedy is a parameter, which the console sets by itself where it helps. */
-const PARTIAL_MATCHES = /^sort: values that have only some of the words/;
 
 interface ResultsProps {
   results: Results;
@@ -52,7 +50,6 @@ export function Remarks({ results, change }: ResultsProps) {
       {corrections.length > 0 && (
         <p class="muted">Also searched for similar spellings: {corrections.flatMap(({ meant }) => meant).join(", ")}</p>
       )}
-      {search.fill === 0 && <p class="muted">Only the values with all the words are sorted.</p>}
       {wordsOnly && <p class="muted">Searched by words only: {wordsOnly}.</p>}
       {embedded && pending > 0 && (
         <p class="muted">
@@ -66,7 +63,6 @@ export function Remarks({ results, change }: ResultsProps) {
         </div>
       )}
       {warnings.map((warning) => {
-        if (PARTIAL_MATCHES.test(warning)) return <p class="muted">Some of these values lack one of the words.</p>;
         const others = OTHER_MODEL.exec(warning)?.[1];
         if (!others) return <Notice key={warning} tone="warn" title={warning} />;
         return embedded && <p class="muted">The vectors of {others} come from clients, and were not searched.</p>;
@@ -74,8 +70,6 @@ export function Remarks({ results, change }: ResultsProps) {
     </>
   );
 }
-
-const reachable = ({ group_size = 1 }: Results["search"]) => Math.floor(REACHABLE_HITS / group_size);
 
 export function totalOf({ total, counts_cut, search }: Results): string {
   const noun = search.distinct ? "group" : "result";

@@ -96,7 +96,7 @@ export function Settings({ old, all, onDone, onClose }: SettingsProps) {
       title={old ? `Collection ${old.name}` : "New collection"}
       verb="Save"
       disabled={incomplete}
-      action={(dropVectors) => actions.putCollection(form.name, settings, dropVectors)}
+      action={(confirmed) => actions.putCollection(form.name, settings, confirmed)}
       onDone={onDone}
       onClose={onClose}
     >

@@ -61,7 +61,7 @@ export function settingsOf(form: Form, old: Collection | undefined): CollectionS
     tie_break: form.tieBreak.trim() || null,
     geo: listIn(form.geo, ","),
     html: listIn(form.html, ","),
-    html_text: form.htmlText || undefined,
+    html_text: form.htmlText,
     infix: listIn(form.infix, ","),
     boost: listIn(form.boost, "\n"),
     collation: form.collation.trim() || null,

@@ -167,7 +167,12 @@ range_operation range_of(const pb::RangeRequest& asked, std::int64_t compacted) 
 }
 
 put_operation put_of(const std::string& key, std::string_view value, std::int64_t lease) {
-  return {key, blob{value}, media_type_of_value(value), expiry_of(lease)};
+  // etcd's clients know of no vectors, so they cannot have meant to drop one.
+  return {.key = key,
+          .value = blob{value},
+          .type = media_type_of_value(value),
+          .end = expiry_of(lease),
+          .keep_vector = true};
 }
 
 operation operation_of(const pb::PutRequest& asked) {

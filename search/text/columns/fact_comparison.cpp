@@ -81,7 +81,7 @@ bool fact_comparison::takes_keywords() const {
 }
 
 bool fact_comparison::takes_long_strings() const {
-  // A long string differs from all strings and times that a condition may have.
+  // field_columns::matches() takes out those that are equal to a long string.
   return op_ == sign::not_equal && is_also_any_string(node_);
 }
 

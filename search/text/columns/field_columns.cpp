@@ -76,6 +76,27 @@ void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
 
 } // namespace
 
+std::vector<std::string> field_columns::long_strings_of(const slot_table& slots, pace pacing, slot_t s,
+                                                        std::string_view field) const {
+  if (!source_.value_of) return {};
+  const auto value = source_.value_of(slots.doc(s)).loaded();
+  pacing.spend(500 + 3 * value.size());
+  return long_strings_in(value.view(), field);
+}
+
+void field_columns::insert_long_equals(const slot_table& slots, pace pacing, const column& c,
+                                       std::span<const query_node> values, slot_set& out) const {
+  std::set<std::string_view> wanted;
+  for (const auto& one : values)
+    if (one.text.size() > keyword_bytes_max) wanted.insert(one.text);
+  for (std::size_t i = 0; !wanted.empty() && i < c.long_strings.slots.size(); ++i) {
+    const auto s = slots.from_stored(c.long_strings.slots[i]);
+    if (!slots.live(s)) continue;
+    for (const auto& text : long_strings_of(slots, pacing, s, values.back().field))
+      if (wanted.contains(text)) out.insert(s);
+  }
+}
+
 void field_columns::matches(const slot_table& slots, pace pacing, field_number f, const query_node& node,
                             slot_set& out) const {
   if (f >= limit()) return;
@@ -97,8 +118,11 @@ void field_columns::matches(const slot_table& slots, pace pacing, field_number f
   const auto insert = [&](query_node::comparison op, slot_set& to) {
     fact_comparison one{node, op, keywords_, pacing};
     insert_matches(c, slots, pacing, {&one, 1}, to);
+    if (op == query_node::comparison::equal) insert_long_equals(slots, pacing, c, {&node, 1}, to);
   };
-  if (node.op != query_node::comparison::not_equal || !may_repeat(c)) return insert(node.op, out);
+  if (node.op != query_node::comparison::not_equal ||
+      (!may_repeat(c) && node.text.size() <= keyword_bytes_max))
+    return insert(node.op, out);
   slot_set different(slots.end());
   slot_set equal(slots.end());
   insert(query_node::comparison::not_equal, different);
@@ -151,6 +175,7 @@ void field_columns::matches_any(const slot_table& slots, pace pacing, field_numb
   scan(c->numbers, numbers);
   scan(c->large_numbers, large_numbers);
   scan(c->booleans, booleans);
+  insert_long_equals(slots, pacing, *c, values, out);
   if (times.empty()) return;
   std::string scratch;
   const auto is_listed = [&](term_id v) { return times.contains(sortable_text(keyword(v).view(), scratch)); };

@@ -2,8 +2,9 @@
 
 // Column store of document fields (numbers, booleans and keywords of JSON values) for filters, facets and
 // sorting: for each field and type one column of slots and one of values, in ascending order of slots. A
-// filter scans the whole column. Longer strings are only in the text index; a column of their slots tells who
-// has the field. A field with few facts has them packed, and gets its columns only while they are read.
+// filter scans the whole column. Longer strings are not copied: a column of their slots tells who has one,
+// and they are read from the stored values when they are needed. A field with few facts has them packed, and
+// gets its columns only while they are read.
 
 #include "search/text/columns/column_scan.hpp"
 #include "search/text/columns/keyword_table.hpp"
@@ -22,6 +23,14 @@ namespace troupe::search {
 /// Returns the stored value of a document.
 using value_finder = std::function<const blob&(doc_id)>;
 
+/// What the owner of an index knows about its documents.
+struct column_source {
+  value_finder value_of = {}; ///< where long strings are read; empty: they are only known to exist
+  /// Whether the words of all fields are searched. A word of digits then also finds a whole number that is
+  /// too large to be indexed as a word. In chosen fields, all whole numbers are words.
+  bool searches_all_fields = true;
+};
+
 class field_columns {
 public:
   struct no_value {};
@@ -37,6 +46,12 @@ public:
     std::size_t size() const;
     std::uint64_t memory_bytes() const;
   };
+
+  void set_source(column_source source) { source_ = std::move(source); }
+  const column_source& source() const { return source_; }
+  /// Returns the different long strings that a live slot has in a field, in ascending order.
+  std::vector<std::string> long_strings_of(const slot_table& slots, pace pacing, slot_t s,
+                                           std::string_view field) const;
 
   /// Adds a fact of the newest slot. The facts of one field may come in any order, each once.
   void add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact, const blob& value,
@@ -92,6 +107,10 @@ private:
   /// About half of what five empty columns take. Each use of packed facts reads them all.
   static constexpr std::size_t packed_bytes_max = 256;
 
+  /// Inserts the live slots that have a long string which one of these comparisons names.
+  void insert_long_equals(const slot_table& slots, pace pacing, const column& c,
+                          std::span<const query_node> values, slot_set& out) const;
+
   // field_storage.cpp
   /// Null: the facts are packed.
   column* unpacked(field_number f) const;
@@ -110,6 +129,7 @@ private:
   absl::flat_hash_map<field_number, std::unique_ptr<column>> unpacked_;
   std::uint64_t fact_bytes_ = 0; ///< what the elements of both have allocated
   keyword_table keywords_;
+  column_source source_;
   std::vector<keyword_in_value> in_values_;
 };
 

@@ -11,15 +11,30 @@
 
 namespace troupe::search {
 
-/// Groups the documents `among` by their value in a field. Of several values the least of the first type
-/// counts, wherever it stands in the array. The types are, in order: numbers, booleans, strings (by their
-/// bytes). A document without a value is a group of its own. A string of more than keyword_bytes_max bytes
-/// counts as no value.
+class slot_groups;
+
+/// Some documents of one index. The functions below take those of several indexes, and count them as one.
+struct counted_slots {
+  const inverted_index* index;
+  const slot_set* among; ///< live slots
+  // These two are for count_facet().
+  /// If set, a value counts once for each group that has it. All indexes need theirs from one call of
+  /// slot_groups::of_all(), for the same slots.
+  const slot_groups* groups = nullptr;
+  std::function<bool(std::string_view)> is_listed = {}; ///< gets the text of a value; empty: all are listed
+};
+
+/// Groups documents by their value in a field. Of several values the least of the first type counts, wherever
+/// it stands in the array. The types are, in order: numbers, booleans, keywords, long strings. A string that
+/// spells a number or a boolean is in the group of that value. A document without a value is a group of its
+/// own.
 class slot_groups {
 public:
-  slot_groups(const inverted_index& index, pace pacing, std::string_view field, const slot_set& among);
+  /// Returns the groups of each index. Equal values have the same number in all of them.
+  static std::vector<slot_groups> of_all(std::span<const counted_slots> all, pace pacing,
+                                         std::string_view field);
 
-  /// Returns the number of groups.
+  /// Returns the number of groups in all indexes together.
   std::uint64_t count() const { return count_; }
   /// Returns the number of the slot's group, from 1 to count(). Precondition: the slot was among those
   /// grouped.
@@ -37,13 +52,10 @@ struct facet_counts {
   std::optional<std::pair<json_number, json_number>> range;
 };
 
-/// Returns the `limit` most frequent values of a field among these slots, which must be live. With `groups`,
-/// made from the same slots, a value counts once for each group that has it. The caller's `is_listed` gets
-/// the text of a value and says whether to list it; an empty function lists all. Strings of more than
-/// keyword_bytes_max bytes are not counted. A string that spells a number or boolean which is counted too, as
-/// "20" does, counts as that value.
-facet_counts count_facet(const inverted_index& index, pace pacing, std::string_view field,
-                         const slot_set& among, std::size_t limit, const slot_groups* groups = nullptr,
-                         const std::function<bool(std::string_view)>& is_listed = {});
+/// Returns the `limit` most frequent values of a field, or fewer if their texts exceed
+/// limits::search_answer_bytes_max. A string that spells a number or boolean which is counted too, as "20"
+/// does, counts as that value.
+facet_counts count_facet(std::span<const counted_slots> all, pace pacing, std::string_view name,
+                         std::size_t limit);
 
 } // namespace troupe::search

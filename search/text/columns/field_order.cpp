@@ -48,18 +48,31 @@ bool narrow_by_booleans(const slot_table& table, pace pacing, const field_column
   return leading.decide(choice);
 }
 
-bool narrow_by_strings(const inverted_index& index, pace pacing, const field_column& c, bool descending,
+bool narrow_by_strings(const inverted_index& index, pace pacing, const field_column& c, const sort_key& key,
                        slot_choice& choice, const collation* alphabet) {
-  leading_slots<std::string> leading{choice.wanted, descending};
+  leading_slots<std::string> leading{choice.wanted, key.descending};
   std::string scratch;
-  each_among(c.keywords, index.slots(), pacing, choice.undecided, 60, [&](slot_t s, term_id v) {
-    const auto keyword = index.columns().keyword(v);
-    const auto text = keyword.view();
+  const auto offer = [&](slot_t s, std::string_view text) {
     if (alphabet == nullptr) return leading.offer(s, sortable_text(text, scratch));
     pacing.spend(100);
-    if (leading.bound() == nullptr || alphabet->may_reach(text, *leading.bound(), descending))
+    if (leading.bound() == nullptr || alphabet->may_reach(text, *leading.bound(), key.descending))
       leading.offer(s, alphabet->key_of(text));
+  };
+  std::vector<slot_t> with_long;
+  each_among(c.long_strings, index.slots(), pacing, choice.undecided, 10,
+             [&](slot_t s, auto) { with_long.push_back(s); });
+  // Both columns in the order of their slots, so that the values of one document follow each other.
+  auto next = with_long.begin();
+  const auto offer_long = [&](slot_t until) {
+    for (; next != with_long.end() && *next <= until; ++next)
+      for (const auto& text : index.columns().long_strings_of(index.slots(), pacing, *next, key.field))
+        offer(*next, text);
+  };
+  each_among(c.keywords, index.slots(), pacing, choice.undecided, 60, [&](slot_t s, term_id v) {
+    offer_long(s);
+    offer(s, index.columns().keyword(v).view());
   });
+  offer_long(index.slots().end());
   return leading.decide(choice);
 }
 
@@ -70,7 +83,7 @@ void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& k
   const auto c = index.columns().find(index.fields().find(key.field));
   if (c == nullptr || narrow_by_numbers(index.slots(), pacing, *c, key.descending, choice)) return;
   if (!narrow_by_booleans(index.slots(), pacing, *c, key.descending, choice))
-    narrow_by_strings(index, pacing, *c, key.descending, choice, alphabet);
+    narrow_by_strings(index, pacing, *c, key, choice, alphabet);
 }
 
 sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s,
@@ -89,12 +102,14 @@ sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_ke
     offer({sort_value::kind::number, v});
   for (const auto v : c->booleans.of_slot(table, s))
     offer({sort_value::kind::boolean, v != 0 ? 1.0 : 0.0});
-  for (const auto v : c->keywords.of_slot(table, s)) {
-    const auto keyword = index.columns().keyword(v);
-    const auto text = keyword.view();
+  const auto offer_string = [&](std::string_view text) {
     offer(alphabet != nullptr ? sort_value{sort_value::kind::string, {}, alphabet->key_of(text)}
                               : value_of_string(text));
-  }
+  };
+  for (const auto v : c->keywords.of_slot(table, s))
+    offer_string(index.columns().keyword(v).view());
+  if (!c->long_strings.of_slot(table, s).empty())
+    std::ranges::for_each(index.columns().long_strings_of(table, pacing, s, key.field), offer_string);
   return first;
 }
 

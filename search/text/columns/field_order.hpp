@@ -18,8 +18,7 @@ namespace troupe::search {
 void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
                      const collation* alphabet);
 
-/// Returns the value by which this key sorts the document, of kind `none` if it has none in the field. A
-/// string of more than keyword_bytes_max bytes counts as no value, here and in narrow_by_field().
+/// Returns the value by which this key sorts the document, of kind `none` if it has none in the field.
 sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s,
                          const collation* alphabet = nullptr);
 

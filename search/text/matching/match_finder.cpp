@@ -1,6 +1,9 @@
 #include "search/text/matching/match_finder.hpp"
 
+#include "search/documents/points.hpp"
+
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <numeric>
 
@@ -139,6 +142,28 @@ std::vector<found_match> read_phrase(const index_view& view, const phrase_terms&
 }
 
 } // namespace
+
+std::optional<slot_set> find_large_number(const index_view& view, std::string_view word,
+                                          const field_choice& fields) {
+  const auto& index = view.index();
+  std::uint64_t whole = 0;
+  const auto read = std::from_chars(word.begin(), word.end(), whole);
+  if (read.ec != std::errc{} || read.ptr != word.end() || static_cast<double>(whole) <= number_word_max ||
+      !index.columns().source().searches_all_fields)
+    return std::nullopt;
+  query_node equal;
+  equal.tag = query_node::type::number;
+  equal.number = parse_json_number(std::to_string(whole)).value();
+  slot_set found(index.slots().end());
+  index.fields().each([&](std::string_view name, field_number f) {
+    view.pacing().spend(200);
+    if (fields.has(f) && !name.starts_with(points_mark))
+      index.columns().matches(index.slots(), view.pacing(), f, equal, found);
+  });
+  found.keep_live(index.slots());
+  if (view.visible()) found.intersect(*view.visible());
+  return found;
+}
 
 std::uint32_t as_frequency(double occurrences) {
   return static_cast<std::uint32_t>(

@@ -70,6 +70,12 @@ std::vector<std::string_view> beginnings_near(const index_view& view, std::strin
 std::vector<found_match> find_any(const index_view& view, std::span<const expansion> terms,
                                   const field_choice& fields);
 
+/// Returns the documents of the view that have the whole number which a word spells, perhaps with leading
+/// zeros, in one of these fields. Returns nothing unless that number is above number_word_max, and
+/// column_source::searches_all_fields holds. It scans the numbers of all those fields.
+std::optional<slot_set> find_large_number(const index_view& view, std::string_view word,
+                                          const field_choice& fields);
+
 /// Converts weighted occurrences to found_match::frequency: rounded up, and at most found_frequency_max.
 std::uint32_t as_frequency(double occurrences);
 

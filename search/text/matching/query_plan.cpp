@@ -1,5 +1,6 @@
 #include "search/text/matching/query_plan.hpp"
 
+#include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "search/text/matching/match_finder.hpp"
 #include "search/text/matching/phrase_parts.hpp"
@@ -63,11 +64,11 @@ private:
     switch (n.tag) {
     case type::all_of: return all_of(n);
     case type::any_of: return n.more_first ? ranked_any_of(n) : make_disjunction(all_children(n));
-    case type::variants: return variants(n);
+    case type::variants: return or_large_number(variants(n), n.children.front());
     case type::preferred: return preferred(n);
-    case type::synonyms: return synonyms(n);
+    case type::synonyms: return or_large_number(synonyms(n), n.children.front());
     case type::whole: return whole(n);
-    case type::word: return word(n);
+    case type::word: return or_large_number(word(n), n);
     case type::phrase: return phrase(n);
     case type::prefix: return any_term_of(n, n.text + "*");
     case type::fuzzy: return fuzzy(n);
@@ -225,6 +226,18 @@ private:
     return expanded(n, terms, std::move(name));
   }
 
+  /// Adds the documents that have the word as a number, such as an ISBN.
+  cursor_ptr or_large_number(cursor_ptr matches, const query_node& n) {
+    if (n.tag != type::word || n.text.empty() || !ascii::is_digit(n.text.front())) return matches;
+    auto found = find_large_number(view_, n.text, choice(n));
+    if (!found || found->count() == 0) return matches;
+    std::vector<cursor_ptr> both;
+    both.push_back(std::move(matches));
+    both.push_back(present_matches(*std::move(found), index_.slots(), view_.pacing(), view_.documents(),
+                                   rank_, {n.text, label_of(n)}));
+    return make_disjunction(std::move(both));
+  }
+
   cursor_ptr word(const query_node& n) {
     if (std::ranges::any_of(n.terms, [this](auto& other) { return view_.find_term(other) != no_term; }))
       return any_term_of(n, n.text + " | " + joined(n.terms));
@@ -244,7 +257,7 @@ private:
       single.tag = type::word;
       single.field = n.field;
       single.text = n.terms.front();
-      return word(single);
+      return or_large_number(word(single), single);
     }
     return listed(find_phrase(view_, n, choice(n)), n, joined(n.terms));
   }

@@ -8,10 +8,11 @@ namespace troupe::storage {
 
 namespace {
 
-/// The put of the most frequent branch, which is neither refused nor warned of; null for other branches.
-put_operation* plain_put_of(std::vector<operation>& branch) {
+/// The put of the most frequent branch, which is never refused; null for other branches.
+put_operation* plain_put_of(const state_parts& state, std::vector<operation>& branch) {
   auto* put = branch.size() == 1 ? std::get_if<put_operation>(&branch.front()) : nullptr;
-  if (!put || put->previous || put->must_exist) return nullptr;
+  if (!put || put->previous || put->must_exist || write_transaction::may_lose_vector(state, *put))
+    return nullptr;
   return put->end.when != key_end::kind::lease && put->end != key_end::kept() ? put : nullptr;
 }
 
@@ -46,13 +47,17 @@ transaction_result apply_operation(write_transaction& txn, transaction& nested) 
 
 command_result run_transaction(state_parts& state, transaction& t, const access_rights& rights) {
   scan_budget budget;
-  command_result r;
+  command_result r; // Every path returns this object, so it is never moved.
   r.succeeded = all_hold(*state.keys, t, budget);
-  if (budget.exceeded()) return state.answer(outcome::scan_too_large);
+  if (budget.exceeded()) {
+    r = state.answer(outcome::scan_too_large);
+    return r;
+  }
   const bool hides = rights.user && hides_results(rights, t);
   r.truncated = hides && !t.is_rich();
   auto& branch = r.succeeded ? t.success : t.failure;
-  if (auto* put = hides ? nullptr : plain_put_of(branch)) {
+  if (auto* put = hides ? nullptr : plain_put_of(state, branch)) {
+    r.results.reserve(1);
     r.results.emplace_back(put_result{write_transaction::put_alone(state, *put)});
   } else {
     write_transaction txn{state, t, rights, budget};
@@ -60,9 +65,9 @@ command_result run_transaction(state_parts& state, transaction& t, const access_
     if (const auto code = txn.finish(); code != outcome::applied) {
       r = state.answer(code);
       r.foreign_lease = code == outcome::lease_unknown && txn.foreign_lease();
+      r.cause = txn.cause();
       return r;
     }
-    r.warnings = txn.take_warnings();
     r.truncated = r.truncated || txn.results_too_large();
     if (auto erased = txn.describe_erased_ranges(); !erased.empty()) state.audit = std::move(erased);
   }

@@ -107,19 +107,19 @@ export async function largeFacets(visit) {
 }
 
 export async function facetsCountTheHits(visit) {
-  // Twelve full matches are fewer than a page, but more than a search with a small limit would fill up.
+  // Eight full matches are filled up with partial ones.
   for (let at = 0; at < 40; at++) {
-    const name = at < 12 ? "red shoes" : at < 17 ? "red hat" : "green scarf";
-    await visit.put(`few/${at}`, { name, size: at < 2 || at >= 12 ? "small" : "large" });
+    const name = at < 8 ? "red shoes" : at < 13 ? "red hat" : "green scarf";
+    await visit.put(`few/${at}`, { name, size: at < 2 || at >= 8 ? "small" : "large" });
   }
   const page = await visit.open("n1", "search?q=red%20shoes&mode=text");
   const sizes = group(page, "size");
-  await sees(page, "17 results");
-  await hasTexts(sizes.locator("label"), ["large 10", "small 7"]);
+  await sees(page, "13 results");
+  await hasTexts(sizes.locator("label"), ["small 7", "large 6"]);
 
   for (let at = 0; at < 10; at++) await visit.put(`more/${at}`, { name: "red shoes", size: "large" });
   await page.reload();
-  await hasTexts(sizes.locator("label"), ["large 20", "small 2"]);
+  await hasTexts(sizes.locator("label"), ["large 16", "small 2"]);
   await sizes.getByRole("checkbox", { name: "small" }).check();
   await hasKeys(page, ["few/0", "few/1"]);
 }

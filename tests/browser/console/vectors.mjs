@@ -27,7 +27,7 @@ export async function similarValues(visit) {
   await hasKeys(page, ["photos/1", "photos/4"]);
   await radio(page, "Meaning").waitFor({ state: "detached" });
   await field(page, "Sort").selectOption({ label: "title, A to Z" });
-  await sees(page, "Only the values with all the words are sorted");
+  await page.waitForURL(/sort=/);
   await link(page, "Similar").click();
   await hasKeys(page, ["photos/3", "photos/2"]);
   await isAccessible(page);

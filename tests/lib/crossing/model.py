@@ -100,6 +100,20 @@ class Model:
         fits = entry.vector and len(entry.vector) == self.dimension(key)
         self.entries[key] = entry if fits else dataclasses.replace(entry, vector=None)
 
+    def overwritten(self, key, entry, drop=False):
+        """Returns what a put leaves, or None if it is refused because it would lose a client's vector."""
+        old = self.entries.get(key, Entry(None))
+        if entry.vector or drop or not old.vector:
+            return entry
+        return dataclasses.replace(entry, vector=old.vector) if as_bytes(old.value) == as_bytes(entry.value) else None
+
+    def releases(self, name, prefix=None):
+        """Says whether keys lose a protection if the collection moves to the prefix, or without one is removed."""
+        old = self.collections.get(name)
+        if not old or old.prefix == prefix:
+            return False
+        return not old.index or (self.default_model == "near" and old.protects)
+
     def change(self, key, **members):
         self.entries[key] = dataclasses.replace(self.entries.get(key, Entry(None)), **members)
 

@@ -15,54 +15,64 @@ def _loses_vectors(before, after):
     return None if any(before.dimension(key) not in (None, after.dimension(key)) for key in before.entries) else False
 
 
-def collection(run, name, prefix=None, language=None, index=True, embed=True, model=None, drop=False):
-    old = run.model.collections.get(name, Collection(""))
-    new = Collection(prefix or name + "/", language, index, embed, None if model == "default" else model or old.model)
+def collection(run, name, prefix=None, language=None, index=None, embed=None, model=None, drop=False, expose=False):
+    """A setting that is None is not named. `index` and `embed` are turned on by resetting them."""
+    old = run.model.collections.get(name, Collection(name + "/"))
+    named = {"prefix": prefix, "language": language, "index": index, "embed": embed, "model": model}
+    new = dataclasses.replace(old, **{setting: None if value == "default" else value
+                                      for setting, value in named.items() if value is not None})
     after = run.model.with_collections({**run.model.collections, name: new})
     options = [f"--{option}" for option, given in {
-        f"prefix={prefix}": prefix, f"language={language}": language, "no-index": not index, "no-embed": not embed,
-        "default-model": model == "default", "model=far": model == "far", "drop-vectors": drop,
+        f"prefix={prefix}": prefix, f"language={language}": language, "no-index": index is False,
+        "no-embed": embed is False, "reset=index": index, "reset=embed": embed, "default-model": model == "default",
+        "model=far": model == "far", "drop-vectors": drop, "expose-keys": expose,
         f"client-vectors={model}": isinstance(model, int)}.items() if given]
-    slips = not prefix and old.prefix != new.prefix
-    exposed = run.model.exposed_in(after) if slips else []
-    if len({each.prefix for each in after.collections.values()}) < len(after.collections):
-        refused = True
-    else:
-        refused = None if slips and old.protects else not drop and _loses_vectors(run.model, after)
+    overlaps = len({each.prefix for each in after.collections.values()}) < len(after.collections)
+    refused = (overlaps or (not expose and run.model.releases(name, new.prefix))
+               or (not drop and _loses_vectors(run.model, after)))
     if run.nodes.troupe("collection", "put", name, *options, refused=refused).returncode == 0:
-        expect("keys that an omitted prefix exposes", exposed, [])
         run.model = after
 
 
-def remove_collection(run, name, drop=False):
+def remove_collection(run, name, drop=False, expose=False):
     after = run.model.with_collections({other: each for other, each in run.model.collections.items() if other != name})
-    refused = name not in run.model.collections or not drop and _loses_vectors(run.model, after)
-    if run.nodes.troupe("collection", "remove", name, *["--drop-vectors"] * drop, refused=refused).returncode == 0:
+    refused = (name not in run.model.collections or (not expose and run.model.releases(name))
+               or (not drop and _loses_vectors(run.model, after)))
+    confirmations = ["--drop-vectors"] * drop + ["--expose-keys"] * expose
+    if run.nodes.troupe("collection", "remove", name, *confirmations, refused=refused).returncode == 0:
         run.model = after
 
 
-def sync(run, prefix, rows, unchanged=""):
+def _import(run, entries, *arguments, stdin, drop):
+    """The entries fit one transaction. Returns whether it was applied."""
+    written = {key: run.model.overwritten(key, entry, drop) for key, entry in entries.items()}
+    refused = None in written.values()
+    run.nodes.troupe("import", *arguments, *["--drop-vector"] * drop, stdin=stdin, refused=refused)
+    for key, entry in {} if refused else written.items():
+        run.model.store(key, entry)
+    return not refused
+
+
+def sync(run, prefix, rows, unchanged="", drop=False):
     """The file has `rows`, and the present record with the id `unchanged`, if there is one."""
     old = run.model.under(prefix)
     new = {prefix + name: Entry(value_of(name, *content)) for name, content in rows.items()}
     kept = old.get(prefix + unchanged)
     if kept and isinstance(kept.value, dict) and "id" in kept.value:
         new[prefix + unchanged] = Entry(kept.value) if kept.expiry else kept
-    run.nodes.troupe("import", "--sync", "--prefix", prefix, "--format=jsonl", "--max-deletes=100",
-                     stdin=b"".join(as_bytes(entry.value) + b"\n" for entry in new.values()))
-    run.model.delete(old)
-    run.model.entries.update(new)
+    if _import(run, new, "--sync", "--prefix", prefix, "--format=jsonl", "--max-deletes=100", drop=drop,
+               stdin=b"".join(as_bytes(entry.value) + b"\n" for entry in new.values())):
+        run.model.delete(old.keys() - new.keys())
 
 
 def dump(run, prefix="", vectors=False):
     lines = run.nodes.troupe("scan", "--json", *[prefix] * bool(prefix), *["--vectors"] * vectors).stdout.splitlines()
-    wanted = {key: entry if vectors else dataclasses.replace(entry, vector=None)
-              for key, entry in run.model.under(prefix).items()}
+    wanted = run.model.under(prefix)
     expect("dump", entries_of(map(json.loads, lines)), wanted)
     run.dump = list(zip(lines, wanted, wanted.values()))
 
 
-def load(run):
+def load(run, drop=False):
     """Imports the last dump, without the lines whose lease has ended or whose client vector no longer fits."""
     usable = []
     for line, key, entry in run.dump:
@@ -71,10 +81,10 @@ def load(run):
         fits = not entry.vector or len(entry.vector) == run.model.dimension(key)
         if fits and entry.expiry in (None, "ttl", run.lease):
             usable.append((line, key, entry))
+    drop = drop or any(len(line) > 1 << 20 for line, _, _ in usable)  # Such a dump takes several transactions.
     if usable:
-        run.nodes.troupe("import", "--format=dump", stdin=b"".join(line + b"\n" for line, _, _ in usable))
-    for _, key, entry in usable:
-        run.model.store(key, entry)
+        _import(run, {key: entry for _, key, entry in usable}, "--format=dump", drop=drop,
+                stdin=b"".join(line + b"\n" for line, _, _ in usable))
 
 
 def backup(run):

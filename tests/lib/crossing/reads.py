@@ -96,8 +96,8 @@ def mcp(run, ask, scope):
     for key, entry in run.model.entries.items():
         if not isinstance(entry.value, bytes):
             expect("MCP's get", call("get", key=key).get("value"), entry.value if key in wanted else None, key)
-    for condition in FILTERS:  # A filter with a field that no value has is a tool error, which has no hits.
-        hits = call("search", filter=condition, limit=20).get("hits", [])
+    for condition in FILTERS:
+        hits = call("search", filter=condition, limit=20)["hits"]
         expect("MCP's search", _values(hits), run.model.found(scope, condition), condition)
 
 

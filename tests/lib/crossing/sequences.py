@@ -34,16 +34,19 @@ class Dice(random.Random):
     def content(self, forms=("json",) * 8 + ("long", "long", "long", "text", "text", "bytes")):
         return [self.choice(forms), f"{self.choice(WORDS)} m{next(self.marks)}", self.randrange(10)]
 
+    def former_vector(self, probability):
+        return self.maybe(probability, vector=self.choice(["keep", "drop"]))
+
     def item(self):
         return {"content": self.content(["huge"]) if self.random() < 0.02 else self.content(),
-                **self.maybe(0.8, vector=[self.randint(1, 9) for _ in range(3)]), **self.maybe(0.1, vector="keep"),
+                **self.maybe(0.8, vector=[self.randint(1, 9) for _ in range(3)]), **self.former_vector(0.15),
                 **self.maybe(0.25, expiry=self.choice(["ttl", "lease"]))}
 
     def arguments(self, action):
         key, prefix, maybe = self.key(), self.choice(self.prefixes), self.maybe
         match action:
             case "put":
-                return {"key": key, "content": self.content(), **maybe(0.3, keep_vector=True),
+                return {"key": key, "content": self.content(), **self.former_vector(0.5),
                         **maybe(0.3, expiry=self.choice(["ttl", "lease", "keep"])), **maybe(0.2, embed=True)}
             case "etcd_put":
                 return {"key": key, "content": self.content()}
@@ -64,18 +67,21 @@ class Dice(random.Random):
                         **maybe(0.2, dry_run=True)}
             case "sync":
                 return {"prefix": prefix, "rows": {name: self.content(["json"]) for name in self.sample("123", 2)},
-                        **maybe(0.7, unchanged=self.choice("123"))}
+                        **maybe(0.7, unchanged=self.choice("123")), **maybe(0.5, drop=True)}
+            case "load":
+                return maybe(0.5, drop=True)
             case "dump":
                 return {**maybe(0.5, prefix=prefix), **maybe(0.7, vectors=True)}
             case "restore":
                 return {**maybe(0.6, prefix=self.choice([prefix, key])),
                         **maybe(0.85, mode=self.choice(["--replace"] * 3 + ["--missing-only"]))}
             case "collection":
-                return {"name": prefix[0], **maybe(0.35, prefix=self.choice(PREFIXES)), **maybe(0.2, index=False),
-                        **maybe(0.2, embed=False), **maybe(0.3, language=self.choice(["german", "german", "none"])),
+                return {"name": prefix[0], **maybe(0.35, prefix=self.choice(PREFIXES)),
+                        **maybe(0.4, index=self.random() < 0.6), **maybe(0.4, embed=self.random() < 0.6),
+                        **maybe(0.3, language=self.choice(["german", "german", "none"])), **maybe(0.5, expose=True),
                         **maybe(0.55, model=self.choice(["far", "far", "default", 2, 3, 3])), **maybe(0.4, drop=True)}
             case "remove_collection":
-                return {"name": prefix[0], **maybe(0.5, drop=True)}
+                return {"name": prefix[0], **maybe(0.5, drop=True), **maybe(0.5, expose=True)}
             case "restart":
                 return {**maybe(0.5, kill=True), **maybe(0.6, switch_values=True), **maybe(0.5, snapshot=True)}
             case "switch_model":

@@ -8,7 +8,7 @@ MEDIA_TYPES = {dict: "application/json", str: "text/plain", bytes: "application/
 
 
 def value_of(key, form, text, n):
-    """A "long" value is large enough to be kept on disk, and a "huge" one is too large for the index of words."""
+    """A "long" value is large enough to be kept on disk, and a "huge" one has a transaction to itself."""
     if form in ("bytes", "huge"):
         return b"\xff\0 " + text.encode() + b"\0" * (1_100_000 if form == "huge" else 300)
     if form == "text":

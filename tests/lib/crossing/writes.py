@@ -2,7 +2,7 @@
 
 from support.deadline import wait_until
 
-from .model import RESTRICTED_PREFIX, Entry, as_bytes
+from .model import RESTRICTED_PREFIX, Entry
 from .nodes import DEADLINE, expect
 from .values import MEDIA_TYPES, encode, to_json, value_of
 
@@ -22,34 +22,42 @@ def _expiry(run, key, kind):
 
 
 def _item(run, key, content, vector=None, expiry=None):
-    """Returns the members of a put, and the entry that it leaves. The vector is cut to what the key takes."""
+    """Returns the members of a put, and the entry that it leaves, or None if it is refused.
+
+    The vector is cut to what the key takes.
+    """
     value, dimension = value_of(key, *content), run.model.dimension(key)
     members, expiry = _expiry(run, key, expiry)
-    if not vector or not dimension:
+    if vector == "drop":
+        members["vector"], vector = "drop", None
+    elif not vector or not dimension:
         vector = None
     elif vector == "keep":
         members["vector"], vector = "keep", run.model.entries.get(key, Entry(None)).vector
     else:
         members["vector"] = vector = vector[:dimension]
-    return {"key": key, "value": to_json(value), **members}, Entry(value, vector, expiry)
+    entry = run.model.overwritten(key, Entry(value, vector, expiry), drop="vector" in members)
+    if members.get("ttl") == "keep" and key not in run.model.entries:
+        entry = None
+    return {"key": key, "value": to_json(value), **members}, entry
 
 
-def put(run, key, content, keep_vector=False, expiry=None, embed=False):
-    members, entry = _item(run, key, content, keep_vector and "keep", expiry)
+def put(run, key, content, vector=None, expiry=None, embed=False):
+    members, entry = _item(run, key, content, vector, expiry)
     if embed and not run.model.dimension(key):
         members["embed"] = "sync"
     query = "&".join(f"{name}={value}" for name, value in members.items() if name != "value")
-    answer = run.ask(f"PUT /v1/kv?{query}", entry.value, media_type=MEDIA_TYPES[type(entry.value)])
-    expect("put", answer["created"], key not in run.model.entries)
-    if expiry == "keep" and answer["created"]:
-        expect("warning of ttl=keep for an absent key", bool(answer.get("warnings")), True)
-    run.model.store(key, entry)
+    value = value_of(key, *content)
+    answer = run.ask(f"PUT /v1/kv?{query}", value, media_type=MEDIA_TYPES[type(value)], refusal=None if entry else 409)
+    if entry:
+        expect("put", answer["created"], key not in run.model.entries)
+        run.model.store(key, entry)
 
 
 def etcd_put(run, key, content):
     value = value_of(key, *content)
     run.ask("POST /v3/kv/put", {"key": encode(key), "value": encode(value)}, _token(run, key))
-    run.model.store(key, Entry(value))
+    run.model.change(key, value=value, expiry=None)
 
 
 def patch(run, key, **members):
@@ -69,8 +77,11 @@ def incr(run, key, by):
 def txn(run, absent, key, item):
     """Writes `key` if `absent` is absent, and otherwise deletes `absent`."""
     members, entry = _item(run, key, **item)
-    answer = run.ask("POST /v1/txn", {"compare": [{"key": absent, "target": "exists", "op": "==", "value": False}],
-                                      "success": [{"put": members}], "failure": [{"delete": {"key": absent}}]})
+    body = {"compare": [{"key": absent, "target": "exists", "op": "==", "value": False}],
+            "success": [{"put": members}], "failure": [{"delete": {"key": absent}}]}
+    if not entry and absent not in run.model.entries:
+        return run.ask("POST /v1/txn", body, refusal=409)
+    answer = run.ask("POST /v1/txn", body)
     expect("txn", answer["succeeded"], absent not in run.model.entries)
     run.model.delete([absent])
     if answer["succeeded"]:
@@ -79,8 +90,9 @@ def txn(run, absent, key, item):
 
 def bulk(run, items):
     made = {key: _item(run, key, **item) for key, item in items.items()}
-    run.ask("POST /v1/bulk", {"items": [members for members, _ in made.values()]})
-    for key, (_, entry) in made.items():
+    refused = not all(entry for _, entry in made.values())
+    run.ask("POST /v1/bulk", {"items": [members for members, _ in made.values()]}, refusal=409 if refused else None)
+    for key, (_, entry) in {} if refused else made.items():
         run.model.store(key, entry)
 
 
@@ -104,8 +116,6 @@ def by_filter(run, prefix, condition, dry_run=False, **members):
     answer = run.nodes.send(run.node, f"POST /v1/search/{'patch' if members else 'delete'}", body, _token(run, prefix))
     field = "title" if condition.startswith("title") else "n"
     known = any(isinstance(entry.value, dict) and field in entry.value for entry in run.model.under(prefix).values())
-    if answer.status == 400 and any(len(as_bytes(entry.value)) > 1 << 20 for entry in run.model.under(prefix).values()):
-        return  # A value beyond the limits of the index is a reason for a refusal.
     if known or answer.status not in (200, 400):  # A filter with an unknown field may be refused or match nothing.
         expect("status of a change by filter", answer.status, 200 if run.model.settings(prefix).index else 400, answer)
     found = run.model.found(prefix, condition)

@@ -105,7 +105,6 @@ export class Adapter {
     const hits = [...found.hits];
     while (hits.length > 0 && first + hits.length < Math.min(first + hitsPerPage, found.total, REACHABLE_HITS)) {
       const offset = first + hits.length;
-      // The limit stays, because it decides whether partial matches count.
       const limit = Math.min(search.limit ?? 1, REACHABLE_HITS - offset);
       const [more] = await this.db.searchMany([{ ...search, facets: [], offset, limit }], this.freshness);
       if (!more?.hits.length) break;

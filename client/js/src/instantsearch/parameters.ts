@@ -127,17 +127,6 @@ function facetSearchOf(asked: Asked, context: Context): Search {
 
 export const facetQueryOf = ({ params }: Asked): string => params.facetQuery?.trim() ?? "";
 
-/**
- * With `fill: undefined`, whether partial matches count depends on the `limit`. So a request for counts takes that of
- * the request for hits, which InstantSearch sends before it.
- */
 export function searchesOf(requests: readonly Asked[], context: Context): Search[] {
-  const limits = new Map<string, number | undefined>();
-  return requests.map((asked) => {
-    if (asked.forFacet) return facetSearchOf(asked, context);
-    const search = searchOf(asked, context);
-    const subject = JSON.stringify([asked.indexName, search.q]);
-    if (pageOf(asked.params).hitsPerPage !== 0) limits.set(subject, search.limit);
-    return { ...search, limit: limits.get(subject) ?? search.limit };
-  });
+  return requests.map((asked) => (asked.forFacet ? facetSearchOf(asked, context) : searchOf(asked, context)));
 }

@@ -39,17 +39,6 @@ function mapValues<From, To>(record: Record<string, From>, change: (value: From)
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }
 
-/** Returns whether the node has counted all matches, and has counted each group once. */
-function hasExactTotal({ countsCut, warnings }: SearchResult): boolean {
-  return !countsCut && !warnings.some((warning) => warning.startsWith("distinct: the counts may be"));
-}
-
-/** Returns whether the facets have also counted all their values, including rare ones and long strings. */
-function hasExactFacets(found: SearchResult): boolean {
-  const omitsValues = /^facets: (the counts of|strings of more than) /;
-  return hasExactTotal(found) && !found.warnings.some((warning) => omitsValues.test(warning));
-}
-
 export function resultOf<T>(
   { indexName, params }: Asked,
   found: SearchResult,
@@ -69,8 +58,8 @@ export function resultOf<T>(
     hitsPerPage,
     facets: mapValues(found.facets, (values) => Object.fromEntries(countsOf(values))),
     facets_stats: mapValues(found.facetStats, ({ min, max }) => ({ min: Number(min), max: Number(max) })),
-    exhaustiveNbHits: hasExactTotal(found),
-    exhaustiveFacetsCount: hasExactFacets(found),
+    exhaustiveNbHits: !found.countsCut,
+    exhaustiveFacetsCount: !found.countsCut,
     processingTimeMS: Math.ceil(found.tookMs),
   };
 }
@@ -87,6 +76,6 @@ export function facetResultOf(request: Asked, found: SearchResult): FacetSearchR
         count,
         highlighted: highlighted(value, beginningsIn(value, typed), params).value,
       })),
-    exhaustiveFacetsCount: values.length < FACET_VALUES_MAX && hasExactFacets(found),
+    exhaustiveFacetsCount: values.length < FACET_VALUES_MAX && !found.countsCut,
   };
 }

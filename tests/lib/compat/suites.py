@@ -82,6 +82,17 @@ CORRECTED = {
           for case in ("body", "body without indent", "array", "lines", "txn")))},
     ("javascript-new-library", "algolia.test.mjs::keep troupe's language of filters as the default, with a hint"):
         "InstantSearch's `filters` is read as Algolia does",
+    **{(suite, "test_python_keys.py::test_keys_end_by_themselves"): "a put with `ttl=keep` of an absent key"
+       for suite in ("python", "python-new-library")},
+    ("python-unit", "test_watch.py::test_an_iteration_with_a_timeout_can_go_on"):
+        "A watch without a start revision begins at the call",
+    **{(suite, test): words for suite in ("javascript", "javascript-new-library") for test, words in (
+        ("algolia.test.mjs::give counts that are called exhaustive only if the node has counted exactly",
+         "Groups and facets over several collections are exact"),
+        ("keys.test.mjs::returns each value as it was written, by every route",
+         "bytes that hold a JSON object have fields"),
+        ("search_options.test.mjs::gives InstantSearch as many hits as a facet has counted, with and without partial "
+         "matches", "Partial matches are added below 10 complete ones"))},
     **{test: "The Python and JavaScript clients need nodes of 0.6.0 or later" for test in (
         *(("python-unit", f"test_vectors.py::test_{name}") for name in (
             "an_older_node_gets_vectors_as_lists_and_values_unchanged",

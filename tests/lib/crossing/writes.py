@@ -44,7 +44,7 @@ def _item(run, key, content, vector=None, expiry=None):
 
 def put(run, key, content, vector=None, expiry=None, embed=False):
     members, entry = _item(run, key, content, vector, expiry)
-    if embed and not run.model.dimension(key):
+    if embed and entry and not run.model.dimension(key):
         members["embed"] = "sync"
     query = "&".join(f"{name}={value}" for name, value in members.items() if name != "value")
     value = value_of(key, *content)

@@ -77,9 +77,6 @@ std::vector<std::string> notices_about(const node_config& node) {
   const auto& https = node.gateway.tls;
   notice_if_open(notices, "HTTP", node.http, https);
   if (node.etcd) notice_if_open(notices, "the etcd port", *node.etcd, node.etcd_port.tls);
-  if (https && node.tls && https->ca == node.tls->ca)
-    notices.push_back("http.tls.client_ca is the authority of the peers: each HTTP client can also act as a "
-                      "member of the cluster");
   return notices;
 }
 

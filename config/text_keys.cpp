@@ -90,8 +90,9 @@ std::vector<text_key> http_text_keys() {
       {"http.tls", "key", tls_path{&tls_settings::key}, "required",
        "Its private key in PEM, without a passphrase."},
       {"http.tls", "client_ca", tls_path{&tls_settings::ca}, "none",
-       "With this file, every client needs a certificate from one of the root CAs in it. Never use a public "
-       "CA, nor that of `[tls]`, whose certificates also open the peer port."},
+       "With this file, every client needs a certificate from one of the CAs in it, which must not be "
+       "public, "
+       "nor that of `[tls]`."},
   };
 }
 

@@ -42,8 +42,7 @@ result<certificate_list> read_certificates(const config::settings& config) {
                               {config.etcd_port.tls, net::tls_port::etcd}}) {
     if (!files) continue;
     net::tls_files named{files->certificate, files->key, files->ca, port};
-    if (const auto& other = port == net::tls_port::peer ? config.client_tls : config.tls;
-        other && port != net::tls_port::http) {
+    if (const auto& other = port == net::tls_port::peer ? config.client_tls : config.tls; other) {
       named.other_certificate = other->certificate;
       named.other_authority = other->ca;
     }

@@ -21,7 +21,7 @@ result<int> open_log_file(const std::string& file) {
   if (file.empty()) return STDERR_FILENO;
   std::error_code told_by_open;
   std::filesystem::create_directories(std::filesystem::path{file}.parent_path(), told_by_open);
-  const int descriptor = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
+  const int descriptor = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (descriptor >= 0) return descriptor;
   return error{errc::invalid_argument, "cannot open " + file + " for writing: " + std::strerror(errno)};
 }

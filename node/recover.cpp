@@ -254,8 +254,9 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder,
   if (!self || self->storage != out.storage)
     return error{errc::foreign, folder + ": its log says that " + out.node.name + " was removed or replaced"};
   if (!opened->notes.empty()) out.notes = "a start would report: " + opened->notes;
-  if (opened->replica == replica_state::quarantined)
-    out.notes += "ITS DATA DIFFERS FROM THAT OF THE MAJORITY; prefer another directory. ";
+  out.is_quarantined = opened->replica == replica_state::quarantined;
+  if (out.is_quarantined)
+    out.notes += "ITS DATA DIFFERS FROM THAT OF THE MAJORITY, so it is taken only if there is no other. ";
   else if (opened->replica == replica_state::differs)
     out.notes += "Its data has differed from that of another node, and no majority has said which is right. ";
   auto losses = opened->salvaged ? apply_all(out, *opened) : value_losses{};
@@ -270,7 +271,7 @@ result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders,
   const auto rank = [](const surveyed_folder& f) {
     const auto* self = f.members().find(f.node);
     const auto losses = f.losses.keys.size() + f.losses.vectors.size();
-    return std::tuple{f.last_term, f.last, SIZE_MAX - losses, self && self->voter};
+    return std::tuple{!f.is_quarantined, f.last_term, f.last, SIZE_MAX - losses, self && self->voter};
   };
   recovery_plan plan;
   for (std::size_t i = 0; i < folders.size(); ++i) {
@@ -297,6 +298,8 @@ result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders,
     return found == folders.end() ? nullptr : &*found;
   };
   auto& best = folders[plan.chosen];
+  plan.omits_entries = std::ranges::any_of(
+      folders, [&](auto& f) { return std::tie(f.last_term, f.last) > std::tie(best.last_term, best.last); });
   plan.has_all_logs = true;
   for (auto& m : best.members().members) {
     if (!m.voter) continue;

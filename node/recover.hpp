@@ -45,8 +45,9 @@ struct surveyed_folder {
   std::vector<membership> memberships;
   bool lost_log = false; ///< the log lost acknowledged entries: no node starts with it, but no other folder
                          ///< may have more
-  std::string notes;     ///< what a node would truncate or repair at its start; empty: the log is clean
-  std::string missing;   ///< where the end of the log is damaged, and what it has lost; empty: nothing
+  bool is_quarantined = false; ///< Its data has differed from that of the majority.
+  std::string notes;           ///< what a node would truncate or repair at its start; empty: the log is clean
+  std::string missing;         ///< where the end of the log is damaged, and what it has lost; empty: nothing
   value_losses losses;
   /// These values of other folders may replace the lost ones with these numbers.
   std::multimap<std::uint64_t, blob> copies;
@@ -66,8 +67,9 @@ struct recovery_plan {
       0; ///< index of the folder with the most complete log: highest last term, then last index (Raft §5.4.1)
   std::size_t voters = 0; ///< number of voters in the newest membership of that log
   std::size_t voters_found = 0;
-  std::vector<node_id> lost; ///< members whose folders were not given
-  bool has_all_logs = false; ///< The whole log of every voter was given.
+  std::vector<node_id> lost;  ///< members whose folders were not given
+  bool has_all_logs = false;  ///< The whole log of every voter was given.
+  bool omits_entries = false; ///< A quarantined folder has a more complete log than the chosen one.
 
   bool has_majority() const { return voters_found > voters / 2; }
 };

@@ -103,19 +103,28 @@ const std::string* folder_around(const std::string& path, const std::vector<std:
   return nullptr;
 }
 
+/// Refuses a new directory within a data directory, with which it would be deleted one day.
+result<void> check_new_directory(const std::string& path) {
+  if (path.empty()) return {};
+  std::error_code unreadable;
+  auto around = std::filesystem::weakly_canonical(absolute(path), unreadable);
+  while (around.has_relative_path()) {
+    around = around.parent_path();
+    if (std::filesystem::exists(around / "node.id", unreadable))
+      return error{errc::invalid_argument,
+                   "--new-dir has to be outside of the data directory " + around.string()};
+  }
+  return {};
+}
+
 /// Refuses a backup that would not go where its name seems to say, or into a directory that is to stay as it
-/// is. A new directory may go there, because a node may have no other volume.
+/// is.
 result<void> check_outputs(const arguments& given) {
   if (given.backup == "-")
     return error{errc::invalid_argument, "--backup cannot write to standard output; name a file"};
   if (const auto* around = folder_around(given.backup, given.folders))
     return error{errc::invalid_argument, "--backup has to be outside of the data directory " + *around};
-  if (const auto* around = folder_around(given.output, given.folders))
-    std::fprintf(stderr,
-                 "troupe recover: warning: --new-dir is inside of the data directory %s. Move it out before "
-                 "that directory is deleted, or a node is started with it\n",
-                 around->c_str());
-  return {};
+  return check_new_directory(given.output);
 }
 
 /// Refuses to continue while members of the old cluster answer. Clients know both clusters by the same
@@ -231,6 +240,7 @@ int run(const restore_arguments& given) {
     return report(
         {errc::invalid_argument, "--snapshot is required, or --from with the target of a continuous backup"},
         "restore");
+  if (auto apart = check_new_directory(given.output); !apart) return report(apart.error(), "restore");
   const auto order = order_for(given);
   const auto built = given.snapshot.empty() ? restore_archive(given, order) : restore_file(given, order);
   if (!built) return report(built.error(), "restore");

@@ -101,6 +101,8 @@ void show(const recovery_plan& plan, const surveyed_folder& best, bool copied) {
     show_keys_of(best.losses);
   }
   show_effect_of(best);
+  if (plan.omits_entries)
+    std::printf("WRITES MAY BE LOST: a quarantined node has later entries, which are not used.\n");
   if (plan.has_all_logs || plan.has_majority()) return;
   std::printf(
       "WRITES MAY BE LOST: what was acknowledged by the lost nodes alone is in none of these logs, and\n"

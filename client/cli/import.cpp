@@ -423,6 +423,8 @@ void add_import_command(CLI::App& app, cli_actions& actions) {
   for (auto* option : of_files)
     if (option->get_name() != "--dry-run") etcd->excludes(option);
   command->add_flag("--replace", o.replace, "with --from or --etcd: overwrite keys that exist");
+  command->add_flag("--expose-keys", o.expose_keys, "load the keys of a cluster with users into an open one")
+      ->needs(from);
   add_wait(*command, o.wait_ms, "how long the other cluster may take to write its snapshot");
   actions[command] = run_with(given, run_import);
 }

@@ -18,6 +18,7 @@ struct load_arguments : cli_options {
   std::string prefix;
   bool replace = false;      ///< overwrite keys that exist
   bool missing_only = false; ///< leave keys that exist as they are
+  bool expose_keys = false;  ///< load keys that access control has protected into a cluster without it
 };
 
 void report_refused_vectors(const cli_options& o, std::uint64_t count);

@@ -35,17 +35,15 @@ result<std::string> model_of_cluster(client& to, const embedding_model& of_backu
 }
 
 /// Users are not loaded, so keys that only some of them could read would be open to everybody.
-result<void> warn_if_unprotected(const cli_options& o, client& to, const storage::state_machine& backup) {
-  if (!backup.access().on_since()) return {};
+result<void> check_protected(const load_arguments& o, client& to, const storage::state_machine& backup) {
+  if (o.expose_keys || !backup.access().on_since()) return {};
   const auto access = to.access({.own = true});
   if (!access) return access.error();
-  if (!access->on)
-    report(
-        o, "warning",
-        "these keys come from a cluster with users, and this cluster is open: everybody can read and change "
-        "them. Users, roles and tokens are not loaded; docs/operate/security.md says how to turn access "
-        "control on");
-  return {};
+  if (access->on) return {};
+  return failure{
+      failure_kind::conflict,
+      "these keys come from a cluster with users, and this cluster is open, so everybody could read "
+      "them; nothing was written. Turn access control on first, or add --expose-keys"};
 }
 
 /// The ends that the keys of a backup get in a running cluster.
@@ -206,7 +204,7 @@ exit_code load_state(const load_arguments& o, storage::state_machine& state, con
   if (!present) return say(o, present.error());
   const auto model = model_of_cluster(to, shared);
   if (!model) return say(o, model.error());
-  if (const auto warned = warn_if_unprotected(o, to, state); !warned) return say(o, warned.error());
+  if (const auto safe = check_protected(o, to, state); !safe) return say(o, safe.error());
   auto ends = restored_ends::make(state, to);
   if (!ends) return say(o, ends.error());
   if (const auto told = announce(o, to, source, state.revision()); !told) return say(o, told.error());
@@ -290,6 +288,7 @@ void add_restore_command(CLI::App& app, cli_actions& actions) {
   auto* replace = restore->add_flag("--replace", o.replace, "overwrite keys that exist");
   restore->add_flag("--missing-only", o.missing_only, "write only the keys that do not exist now")
       ->excludes(replace);
+  restore->add_flag("--expose-keys", o.expose_keys, "load the keys of a cluster with users into an open one");
   add_moment_options(*restore, o.archive)->excludes(file);
   actions[restore] = run_with(given, run_restore);
 }

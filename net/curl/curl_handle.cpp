@@ -52,6 +52,7 @@ curl_handle::curl_handle(const std::string& ca_file, std::chrono::milliseconds c
   set(CURLOPT_PROXY, proxy.c_str());
   set(CURLOPT_NOPROXY, "");
   set(CURLOPT_NOSIGNAL, 1L);
+  set(CURLOPT_QUICK_EXIT, 1L); // After a timeout, the thread that asks the name server ends by itself.
   set(CURLOPT_USERAGENT, "troupe");
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(connect_timeout.count()));
   set(CURLOPT_ERRORBUFFER, message_.data());

@@ -86,7 +86,8 @@ bool trusts_one_in(const std::string& authorities, const std::string& path) {
     if (!one) break;
     const std::unique_ptr<X509_STORE_CTX, free_verification> v{::X509_STORE_CTX_new()};
     const bool begun = v && ::X509_STORE_CTX_init(v.get(), store.get(), one.get(), nullptr) == 1;
-    if (begun) ::X509_STORE_CTX_set_flags(v.get(), X509_V_FLAG_NO_CHECK_TIME); // it may become valid later
+    // It may become valid later.
+    if (begun) ::X509_STORE_CTX_set_flags(v.get(), X509_V_FLAG_NO_CHECK_TIME | X509_V_FLAG_PARTIAL_CHAIN);
     trusted = !begun || ::X509_verify_cert(v.get()) == 1;
   }
   ::ERR_clear_error();
@@ -96,7 +97,6 @@ bool trusts_one_in(const std::string& authorities, const std::string& path) {
 /// No client may pose as a node, or be taken for a member.
 /// Both ports check the same, so that neither takes new files that the other one refuses.
 result<void> check_clients_apart(const tls_files& files) {
-  if (files.port == tls_port::http) return {};
   const bool for_peers = files.port == tls_port::peer;
   const auto& of_peers = for_peers ? files.authority : files.other_authority;
   const auto& of_clients = for_peers ? files.other_authority : files.authority;
@@ -104,8 +104,8 @@ result<void> check_clients_apart(const tls_files& files) {
   if (trusts_one_in(of_peers, of_clients))
     return unusable({"tls.ca", of_peers},
                     "it trusts " + of_clients + ", so every client would be a member" + advice);
-  // Its clients check the node's certificate by an authority of their choice, as those of HTTP do.
-  if (files.port == tls_port::etcd) return {};
+  // Their clients check the node's certificate by an authority of their choice.
+  if (files.port == tls_port::etcd || files.port == tls_port::http) return {};
   for (auto* of_node : {&files.certificate, &files.other_certificate})
     if (trusts_one_in(of_clients, *of_node))
       return unusable({"client_tls.ca", of_clients},
@@ -216,6 +216,8 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
   if (mutual || !authority.path.empty()) {
     if (::SSL_CTX_load_verify_locations(settings, authority.path.c_str(), nullptr) != 1)
       return unusable(authority);
+    // An intermediate CA is trusted without its root, as curl and Go trust it.
+    ::X509_STORE_set_flags(::SSL_CTX_get_cert_store(settings), X509_V_FLAG_PARTIAL_CHAIN);
     const bool required = mutual || !files.certificate_optional;
     ::SSL_CTX_set_verify(settings, SSL_VERIFY_PEER | (required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0),
                          nullptr);

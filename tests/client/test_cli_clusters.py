@@ -69,13 +69,15 @@ def test_keys_are_not_attached_to_the_lease_of_another_cluster(first, second, tm
     assert code == OK and "1 key had a lease of another cluster" in notes
 
 
-def test_restoring_a_backup_with_users_warns_only_without_access_control(tmp_path, first, second):
+def test_a_backup_with_users_is_restored_into_an_open_cluster_only_on_request(tmp_path, first, second):
     source = Cli(peers(start_with_access_control(first)))
     source.ok("put", "secret", "v")
     backup = str(tmp_path / "backup")
     source.ok("backup", backup)
-    code, _, warning = started(second)("restore", backup)
-    assert code == OK and "warning" in warning and "this cluster is open" in warning
+    target = started(second)
+    code, _, said = target("restore", backup)
+    assert code != OK and "--expose-keys" in said and target.ok("scan") == b""
+    target.ok("restore", backup, "--expose-keys")
     source.ok("restore", backup, "--replace")
 
 

@@ -56,7 +56,6 @@ TEST(describe, what_it_prints_can_be_read_back_as_settings) {
       "[http.tls]\ncertificate = \"web.pem\"\nkey = \"{node}-web\"\nclient_ca = \"c\"\n";
   const auto node = node_of(file + three_nodes).load().value();
   EXPECT_EQ(node.gateway.tls, (tls_settings{"web.pem", node.id.name + "-web", "c"}));
-  EXPECT_THAT(describe(node), HasSubstr("# notice: http.tls.client_ca is the authority of the peers"));
   const auto again = parse_cluster(describe(node), "described.toml");
   ASSERT_TRUE(again) << again.error().detail;
   EXPECT_EQ(static_cast<const settings&>(*again), static_cast<const settings&>(node));

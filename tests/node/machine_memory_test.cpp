@@ -59,6 +59,14 @@ TEST(machine_memory, knows_groups_of_version_1) {
       group(GiB / 2));
 }
 
+TEST(machine_memory, is_the_limit_that_a_group_of_version_1_inherits_from_one_that_is_hidden) {
+  EXPECT_EQ(
+      find({{"/proc/self/cgroup", "4:memory:/\n"},
+            {"/sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n"},
+            {"/sys/fs/cgroup/memory/memory.stat", "rss 7\nhierarchical_memory_limit 536870912\nswap 1\n"}}),
+      group(GiB / 2));
+}
+
 TEST(machine_memory, ignores_files_without_a_limit) {
   for (auto text : {"", "\n", "0\n", "-1\n", "99999999999999999999999\n"})
     EXPECT_EQ(find({{"/proc/self/cgroup", "0::/\n"}, {"/sys/fs/cgroup/memory.max", text}}), machine) << text;

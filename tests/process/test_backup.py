@@ -262,7 +262,7 @@ def test_without_a_quorum_only_a_stale_backup_works(make_cluster, tmp_path, surv
     cli.environment["TROUPE_TOKEN"] = other
     cli.refused("backup", "--stale", "-", code=DENIED)
     into = Cli(peers(make_cluster(size=1).start()))
-    assert into("restore", str(file))[0] == OK and into.ok("get", "k") == b"v"
+    assert into("restore", str(file), "--expose-keys")[0] == OK and into.ok("get", "k") == b"v"
 
     node.kill()
     node.start()

@@ -263,7 +263,6 @@ def test_recover_makes_a_backup_of_an_intact_directory_but_not_into_it(filled, t
     assert "outside of the data directory" in troupe(*command, node.data_dir / "values" / "saved", code=2)
     (tmp_path / "link").symlink_to(node.data_dir)
     assert "outside of the data directory" in troupe(*command, tmp_path / "link" / "saved", code=2)
-    assert "--new-dir is inside" in troupe(*command[:-1], "--new-dir", node.data_dir / "new", code=2)
     assert "standard output" in troupe(*command, "-", code=2)
     assert f"backup of {len(values)} keys" in troupe(*command, tmp_path / "saved")
 

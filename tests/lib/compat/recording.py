@@ -33,6 +33,7 @@ def troupe(build, *arguments):
     command = [program("troupe", build=build), *map(str, arguments)]
     done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, f"{' '.join(command)}: exit code {done.returncode}\n{done.stdout}{done.stderr}"
+    return done.stdout
 
 
 def wait_level_and_model(node):
@@ -97,7 +98,8 @@ def started(release, opening, folder, build=None):
             cluster.start()
         else:
             start_empty(cluster)
-            troupe(build, "--endpoints", peer, "restore", folder / "backup.snap")
+            confirmed = ["--expose-keys"] if "--expose-keys" in troupe(build, "restore", "--help") else []
+            troupe(build, "--endpoints", peer, "restore", folder / "backup.snap", *confirmed)
         yield node, tokens
 
 

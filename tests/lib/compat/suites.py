@@ -84,6 +84,10 @@ CORRECTED = {
         "InstantSearch's `filters` is read as Algolia does",
     **{(suite, "test_python_keys.py::test_keys_end_by_themselves"): "a put with `ttl=keep` of an absent key"
        for suite in ("python", "python-new-library")},
+    **{(suite, "test_cli_clusters.py::test_restoring_a_backup_with_users_warns_only_without_access_control"):
+       "refuse to load the keys of a cluster with access control" for suite in ("cli", "scripts")},
+    ("backup", "test_backup.py::test_without_a_quorum_only_a_stale_backup_works"):
+        "refuse to load the keys of a cluster with access control",
     ("python-unit", "test_watch.py::test_an_iteration_with_a_timeout_can_go_on"):
         "A watch without a start revision begins at the call",
     **{(suite, test): words for suite in ("javascript", "javascript-new-library") for test, words in (

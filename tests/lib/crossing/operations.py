@@ -118,6 +118,8 @@ def restore(run, prefix="", mode=None):
     if occupied:
         return
     run.model = before.with_collections(collections_of(run.ask("GET /v1/collections")))
+    # The collections come first, so their models may get the values that are about to be replaced.
+    run.sendable |= run.model.sendable()
     written = {key: entry for key, entry in run.backup.under(prefix).items()
                if done.returncode == 0 and (mode == "--replace" or key not in before.entries)}
     for key, entry in written.items():

@@ -42,9 +42,13 @@ std::optional<refusal> check_names(const request& r) {
   return std::nullopt;
 }
 
+bool is_refused(const client_endpoint_options& o, const credentials& from) {
+  return o.needs_token && from == credentials{};
+}
+
 /// None: the request may be passed on to the Raft actor; a write then has its warnings.
 std::optional<refusal> check(const client_endpoint_options& o, request& r) {
-  if (r.from == credentials{})
+  if (is_refused(o, r.from))
     return refusal{refusal_kind::unauthenticated, 0, client_port_needs_token(o.login)};
   if (auto bad = check_names(r)) return bad;
   auto* write = std::get_if<write_request>(&r.body);
@@ -57,10 +61,10 @@ std::optional<refusal> check(const client_endpoint_options& o, request& r) {
   return std::nullopt;
 }
 
-/// Anonymous: the client is refused.
-credentials sender_of(const client_endpoint_options& o, std::optional<std::string_view> token) {
-  if (token) return o.identify ? o.identify(*token) : credentials{};
-  return {o.needs_token ? anonymous_caller : member_caller};
+credentials sender_of(const client_endpoint_options& o, std::optional<std::string_view> token,
+                      bool is_trusted) {
+  if (token) return o.identify(*token);
+  return {is_trusted ? member_caller : anonymous_caller};
 }
 
 using client = client_endpoint_state::client;
@@ -128,19 +132,20 @@ bool evict_unproven(client_endpoint_pointer self) {
   return true;
 }
 
-bool make_room(client_endpoint_pointer self, const caf::node_id& process) {
+bool make_room(client_endpoint_pointer self, const caf::node_id& process, bool is_trusted) {
   auto& s = self->state;
-  const bool full = s.clients.size() >= s.options.clients_max;
-  if (!s.options.needs_token) return !full;
-  const auto beside = std::ranges::count_if(s.clients, [&](auto& c) { return c.first.node() == process; });
-  return std::cmp_less(beside, s.options.process_clients_max) && (!full || evict_unproven(self));
+  const auto is_beside = [&](auto& c) { return c.first.node() == process; };
+  if (!is_trusted &&
+      std::cmp_greater_equal(std::ranges::count_if(s.clients, is_beside), s.options.process_clients_max))
+    return false;
+  return s.clients.size() < s.options.clients_max || evict_unproven(self);
 }
 
-client* find_or_admit(client_endpoint_pointer self, const caf::strong_actor_ptr& sender) {
+client* find_or_admit(client_endpoint_pointer self, const caf::strong_actor_ptr& sender, bool is_trusted) {
   auto& s = self->state;
   auto address = caf::actor_cast<caf::actor_addr>(sender);
   if (auto known = s.clients.find(address); known != s.clients.end()) return &known->second;
-  if (!make_room(self, address.node())) {
+  if (!make_room(self, address.node(), is_trusted)) {
     if (!std::exchange(s.refusing, true))
       spdlog::warn("client: refused, {} clients are connected", s.clients.size());
     return nullptr;
@@ -149,7 +154,7 @@ client* find_or_admit(client_endpoint_pointer self, const caf::strong_actor_ptr&
   self->monitor(address);
   auto& admitted = s.clients[address];
   admitted.handle = caf::actor_cast<client_actor>(sender);
-  admitted.unproven = ++s.arrivals;
+  admitted.unproven = is_trusted ? 0 : ++s.arrivals;
   return &admitted;
 }
 
@@ -161,7 +166,9 @@ void pass_answers(client_endpoint_pointer self, answer_batch& batch) {
     if (open == s.open.end()) continue;
     a.id = open->second.id;
     if (auto client = s.clients.find(open->second.client); client != s.clients.end()) {
-      if (!std::holds_alternative<refusal>(a.body)) client->second.unproven = 0;
+      auto* why = std::get_if<refusal>(&a.body);
+      if (!why) client->second.unproven = 0;
+      if (why && why->detail == token_is_missing) why->detail = client_port_needs_token(s.options.login);
       if (s.options.values_on_disk && client->second.held_bytes >= s.options.held_bytes_max &&
           std::holds_alternative<query_result>(a.body))
         a.body = refusal{refusal_kind::overloaded, 1'000, "this client has too many unread answers"};
@@ -218,12 +225,13 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   auto& s = self->state;
   auto sender = self->current_sender();
   if (!sender) return;
-  auto* client = find_or_admit(self, sender);
+  const unsigned version = batch.version & (untrusted_client_bit - 1U);
+  const bool is_trusted = !s.options.needs_token && version == batch.version;
+  auto* client = find_or_admit(self, sender, is_trusted);
   if (!client) return;
-  if (batch.version < client_protocol_version || batch.payload.size() > client_batch_bytes_max)
-    return spdlog::warn("client: dropped a batch of version {} and {} bytes", batch.version,
-                        batch.payload.size());
-  client->level = std::min<feature_level>(batch.version - client_protocol_version, feature_level_newest);
+  if (version < client_protocol_version || batch.payload.size() > client_batch_bytes_max)
+    return spdlog::warn("client: dropped a batch of version {} and {} bytes", version, batch.payload.size());
+  client->level = std::min<feature_level>(version - client_protocol_version, feature_level_newest);
   acknowledge(*client, batch.acknowledged);
   send_held(self, *client);
   if (batch.payload.empty()) return;
@@ -232,7 +240,7 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
     spdlog::warn("client: it is not reading its responses, dropping its requests");
   if (stuck) return;
   std::string_view payload = batch.payload;
-  const auto from = sender_of(s.options, take_token(payload));
+  const auto from = sender_of(s.options, take_token(payload), is_trusted);
   auto requests = decode_requests(payload);
   if (!requests) return spdlog::warn("client: dropped a batch: {}", requests.error().detail);
 
@@ -250,7 +258,7 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
     }
     r.from = from;
     const auto bytes = command_bytes_in(r);
-    const bool is_checked = !s.options.side_worker || bytes == 0 || from == credentials{} ||
+    const bool is_checked = !s.options.side_worker || bytes == 0 || is_refused(s.options, from) ||
                             checked_bytes + bytes <= s.options.checked_at_once_bytes;
     checked_bytes += is_checked ? bytes : 0;
     auto why = is_checked ? check(s.options, r) : std::nullopt;

@@ -25,7 +25,7 @@ namespace troupe {
 struct client_endpoint_options {
   command_bounds bounds;
   std::size_t clients_max = 1'024;
-  std::size_t process_clients_max = 64;    ///< of one actor system, with needs_token
+  std::size_t process_clients_max = 64;    ///< of one actor system that is not trusted
   std::size_t client_requests_max = 4'096; ///< of one client, unanswered
   std::uint32_t timeout_ms_max = 60'000;
   /// Bytes of answers that a client has not acknowledged: sent, and held back here. Beyond held_bytes_max its
@@ -34,9 +34,10 @@ struct client_endpoint_options {
   std::size_t held_bytes_max = 64u << 20;
   std::uint32_t range_items_max = 100'000; ///< of one page, whatever the client asks for
   std::uint32_t range_bytes_max = 64u << 20;
-  /// Otherwise a client without a token counts as a member of the cluster.
+  /// Otherwise a client without a token counts as a member of the cluster, or, with untrusted_client_bit, as
+  /// anonymous.
   bool needs_token = false;
-  /// Hashes a token and reads the wall clock. None: tokens are refused.
+  /// Hashes a token and reads the wall clock.
   std::function<credentials(std::string_view token)> identify = {};
   /// Answers to clients of feature level 9 name it. May be null.
   std::shared_ptr<const known_cluster> cluster = {};

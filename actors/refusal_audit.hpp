@@ -21,7 +21,8 @@ public:
   /// without a token cannot hide what a user has tried. `table` supplies the caller's name.
   void add(const storage::access_table& table, caller_id caller, const refusal& why) {
     if (why.kind != refusal_kind::forbidden && why.kind != refusal_kind::unauthenticated) return;
-    if ((why.kind == refusal_kind::forbidden ? forbidden_ : unauthenticated_)++ < lines_max)
+    const bool is_of_user = why.kind == refusal_kind::forbidden && !why.blames_connection;
+    if ((is_of_user ? forbidden_ : unauthenticated_)++ < lines_max)
       audit("by={} was refused: {}", table.name_of(caller), why.detail);
     else
       ++left_out_;

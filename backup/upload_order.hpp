@@ -36,6 +36,9 @@ struct upload_order {
   std::int64_t doubted_ms = 0; ///< a node whose data differs may have made the full backups until then
   bool is_last = false;  ///< the node stops, and may no longer lead. Without `last` there is nothing to do
   bool is_flush = false; ///< the target is listed again, and idle_ms does not count
+  /// The target has reached this entry before, so one that does not is the wrong place. 0: an archive may
+  /// begin.
+  index_t reached = {};
 };
 
 struct upload_report {

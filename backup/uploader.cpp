@@ -135,9 +135,27 @@ result<void> uploader::check_target(const upload_order& order) {
   return survey(order);
 }
 
+result<void> uploader::check_is_archive(const std::vector<archived>& full_backups,
+                                        const upload_order& order) {
+  if (!order.reached || (!full_backups.empty() && full_backups.back().last >= order.reached)) return {};
+  const auto logs = list_logs(*to_.store, order.cluster, order.reached);
+  if (!logs) return logs.error();
+  if (!logs->empty()) return {};
+  full_.reset();
+  retention_.stop();
+  span_.reset();
+  goes_on_.reset();
+  needed_after_.reset();
+  return error{
+      errc::inaccessible,
+      "the leader does not find this cluster's archive at the target. Is its file system mounted, and do "
+      "all nodes see the same one? If the archive is lost, run troupe backups flush --new-archive"};
+}
+
 result<void> uploader::survey(const upload_order& order) {
   auto full_backups = list_full_backups(*to_.store, order.cluster);
   if (!full_backups) return full_backups.error();
+  if (auto found = check_is_archive(*full_backups, order); !found) return found;
   const bool had_gap = surveyed_in_ == order.term && span_ && !goes_on_;
   if (full_backups->empty()) {
     span_.reset();
@@ -160,8 +178,7 @@ result<void> uploader::survey(const upload_order& order) {
   }
   if ((span_ ? span_->to.revision : revision_t{}) < order.reported)
     events_.warnings.push_back("the target no longer reaches revision " +
-                               std::to_string(order.reported.value) +
-                               "; were objects removed, or does each node see another directory?");
+                               std::to_string(order.reported.value) + "; were objects removed?");
   surveyed_in_ = order.term;
   surveyed_ms_ = order.unix_ms;
   retention_.plan(*std::move(full_backups), order.unix_ms);

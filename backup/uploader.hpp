@@ -52,6 +52,8 @@ private:
 
   result<void> upload(const upload_order& order);
   result<void> check_target(const upload_order& order);
+  /// Fails, and forgets what it knew of the target, if that lacks the archive which the cluster remembers.
+  result<void> check_is_archive(const std::vector<archived>& full_backups, const upload_order& order);
   result<void> survey(const upload_order& order);
   result<void> continue_at(const archived& newest, const upload_order& order);
   result<void> check_key_of(const archived& full);

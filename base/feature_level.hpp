@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 25;
+inline constexpr feature_level feature_level_newest = 26;
 /// The level of release 0.6.0. A C++ client and a node work together if both know it, whatever level is in
 /// force in the cluster.
 inline constexpr feature_level client_level_oldest = 24;
@@ -82,6 +82,8 @@ inline constexpr feature_level lossless_writes = 25;
 /// More passages, the prompts of a model, and the values that had been skipped for their size or type.
 inline constexpr feature_level whole_embeddings = 25;
 inline constexpr feature_level search_defaults = 25; ///< A client can turn them off.
+/// And a first administrator whose token does not expire.
+inline constexpr feature_level remembered_archive = 26;
 
 } // namespace levels
 

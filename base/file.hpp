@@ -93,6 +93,15 @@ public:
   virtual result<std::unique_ptr<file_lock>> lock(const std::string& path) = 0;
 };
 
+/// Ends the detail of an error if no further file can be opened. Its code is errc::disk_full, because the
+/// written data is intact too, and the condition can pass.
+inline constexpr std::string_view open_files_advice =
+    "; raise the limit of open files (ulimit -n, LimitNOFILE)";
+/// Whether more space on the disk would help.
+inline bool lacks_disk_space(const error& e) {
+  return e.code == errc::disk_full && e.detail.find(open_files_advice) == std::string::npos;
+}
+
 /// The files of the operating system. The object exists until the program ends.
 file_system& real_file_system();
 

@@ -19,9 +19,7 @@ errc code_of(int number) {
   switch (number) {
   case ENOENT: return errc::not_found;
   case ENOSPC:
-  case EDQUOT: return errc::disk_full;
-  // Running out of descriptors is treated like a full disk: written data is intact, and the condition can
-  // pass.
+  case EDQUOT:
   case EMFILE:
   case ENFILE: return errc::disk_full;
   case EACCES:
@@ -43,7 +41,9 @@ error os_error(int number, const std::string& what, const std::string& path) {
   if (struct stat status{};
       number == ENOENT && ::lstat(path.c_str(), &status) == 0 && S_ISLNK(status.st_mode))
     return error{errc::inaccessible, path + ": " + what + ": the target of this symbolic link is missing"};
-  return error{code_of(number), path + ": " + what + ": " + std::generic_category().message(number)};
+  auto detail = path + ": " + what + ": " + std::generic_category().message(number);
+  if (number == EMFILE || number == ENFILE) detail += open_files_advice;
+  return error{code_of(number), std::move(detail)};
 }
 
 /// For changes of an open file, which was accessible. The kernel makes a file system read-only after an error

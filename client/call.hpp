@@ -16,7 +16,8 @@ template <class Body>
 concept command_body = std::same_as<Body, transaction> || std::same_as<Body, hold_feature_level> ||
     std::same_as<Body, grant_lease> || std::same_as<Body, revoke_lease> ||
     std::same_as<Body, access_change> || std::same_as<Body, retry_embeddings> ||
-    std::same_as<Body, collection_change> || std::same_as<Body, skip_to_revision>;
+    std::same_as<Body, collection_change> || std::same_as<Body, skip_to_revision> ||
+    std::same_as<Body, set_archive>;
 
 /// Status and snapshot concern the node that the client is connected to.
 using call_body =
@@ -24,7 +25,7 @@ using call_body =
                  snapshot_now_request, search_request, transfer_request, member_request, backup_request,
                  renew_leases_request, watch_request, access_change, access_request, retry_embeddings,
                  collection_change, collections_request, skip_to_revision, verify_request, restore_notice,
-                 flush_request>;
+                 flush_request, set_archive>;
 
 struct call {
   call_body body;

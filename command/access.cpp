@@ -16,7 +16,6 @@ constexpr std::array<std::string_view, 5> permission_names{"monitor", "members",
                                                            "collections"};
 constexpr std::size_t token_id_digits = 16;
 /// The end of the year 9999, the last one that RFC 3339 can write.
-constexpr std::int64_t unix_time_max = 253'402'300'799;
 
 error wrong_change(std::string why) {
   return {errc::invalid_argument, std::move(why)};
@@ -85,22 +84,23 @@ result<void> check_change(const remove_token& token) {
   if (token.id == anonymous_caller || token.id == member_caller) return wrong_change("no token has this id");
   return {};
 }
-result<void> check_change(const add_token& token) {
-  if (token.created_s < 0 || token.expires_s <= token.created_s || token.expires_s > unix_time_max ||
-      token.expires_s - token.created_s > limits::ttl_ms_max / 1000)
+result<void> check_change(const add_token& token, bool may_last_for_ever = false) {
+  const bool lasts_for_ever = may_last_for_ever && token.expires_s == add_token::never;
+  if (token.created_s < 0 || token.expires_s <= token.created_s || token.expires_s > add_token::never ||
+      (!lasts_for_ever && token.expires_s - token.created_s > limits::ttl_ms_max / 1000))
     return wrong_change("the TTL of a token must be between 1 second and 3650 days");
   if (token.evictable && !token.password) return wrong_change("only the token of a login is evictable");
   if (auto ok = validate_user_or_role(token.user, "a user"); !ok) return ok;
   if (auto ok = validate_name(token.name, "a token"); !ok) return ok;
   return check_change(remove_token{token.hash.id()});
 }
-result<void> check_change(const reset_administrator& reset) {
+result<void> check_change(const reset_administrator& reset, bool may_last_for_ever = false) {
   if (reset.token.user != admin_name || reset.token.password)
     return wrong_change("only the user \"admin\" is reset, without a password");
-  return check_change(reset.token);
+  return check_change(reset.token, may_last_for_ever);
 }
 result<void> check_change(const initial_administrator& first) {
-  return check_change(reset_administrator{first.token});
+  return check_change(reset_administrator{first.token}, /*may_last_for_ever=*/true);
 }
 result<void> check_change(const edit_user& edit) {
   if (edit.what >= edit_user::action::grant) {

@@ -5,6 +5,7 @@
 // needs.
 
 #include "base/blob.hpp"
+#include "base/connection_guard.hpp"
 #include "base/ids.hpp"
 #include "base/result.hpp"
 #include "command/key_ranges.hpp"
@@ -25,7 +26,7 @@ namespace troupe {
 using caller_id = strong_u64<struct caller_tag>;
 /// Has no token. May do everything while access control is off, and nothing afterwards.
 inline constexpr caller_id anonymous_caller{0};
-/// A node itself, or any process on a peer port. May do everything.
+/// A node itself, or a process that a peer port trusts. May do everything.
 inline constexpr caller_id member_caller{UINT64_MAX};
 
 /// The SHA-256 of a token. The token itself is neither stored nor logged.
@@ -59,6 +60,7 @@ struct credentials {
   /// The token has not the form of drawn ones. Unless the cluster knows it, it may be meant for a proxy.
   bool maybe_for_proxy = false;
   bool readiness_probe = false; ///< the request is refused unless the node serves its clients
+  connection_guard guard = {};
   /// The name in the sender's verified certificate. Without a token it is the user, whom the Raft actor looks
   /// up. Part of feature level 11.
   blob certified_name = {};
@@ -113,6 +115,10 @@ struct remove_user {
 };
 
 struct add_token {
+  /// The `expires_s` of a token that does not expire: the end of the year 9999. Only initial_administrator
+  /// may have it. Part of feature level 26.
+  static constexpr std::int64_t never = 253'402'300'799;
+
   token_hash hash;
   std::string user;
   std::string name;           ///< says what it is for; need not be unique

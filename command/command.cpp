@@ -83,9 +83,12 @@ struct format_of_body {
       const one_of<remove_role, put_user, remove_user, remove_token, reset_administrator> auto&) const {
     return command_format_version_access;
   }
-  format_version operator()(const one_of<initial_administrator, retry_embeddings> auto&) const {
-    return command_format_version_level_9;
+  format_version operator()(const initial_administrator& first) const {
+    return first.token.expires_s == add_token::never ? command_format_version_level_26
+                                                     : command_format_version_level_9;
   }
+  format_version operator()(const retry_embeddings&) const { return command_format_version_level_9; }
+  format_version operator()(const set_archive&) const { return command_format_version_level_26; }
   format_version operator()(const one_of<edit_user, edit_role, switch_access, skip_to_revision> auto&) const {
     return command_format_version_level_15;
   }
@@ -100,7 +103,7 @@ struct body_may_grow {
   }
   bool operator()(const one_of<open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                                raise_feature_level, hold_feature_level, revoke_lease, expire_keys,
-                               access_change, retry_embeddings, skip_to_revision> auto&) const {
+                               access_change, retry_embeddings, skip_to_revision, set_archive> auto&) const {
     return false;
   }
 };

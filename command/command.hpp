@@ -85,12 +85,22 @@ struct hold_feature_level {
   friend bool operator==(const hold_feature_level&, const hold_feature_level&) = default;
 };
 
+/// Makes the cluster remember the archive of its continuous backup, so that no leader begins a second one in
+/// a directory that only has the same name. A client may only send an empty one, which forgets the archive.
+/// Part of feature level 26.
+struct set_archive {
+  cluster_id cluster; ///< A restored cluster has the state of another one, but not its archive.
+  std::uint32_t target_checksum = 0; ///< the CRC-32C of [backup] target
+  index_t reached;                   ///< The archive has an object that ends with this entry or a later one.
+  friend bool operator==(const set_archive&, const set_archive&) = default;
+};
+
 struct command {
   std::optional<session_stamp> session;
   std::optional<idempotency_stamp> idempotency;
   std::variant<transaction, open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys, access_change,
-               retry_embeddings, collection_change, skip_to_revision>
+               retry_embeddings, collection_change, skip_to_revision, set_archive>
       body;
   /// The node that received the command adds it (with_author() in command/codec.hpp), never a client.
   caller_id author = anonymous_caller;

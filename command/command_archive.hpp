@@ -102,6 +102,12 @@ void serialize(Archive& ar, hold_feature_level& v, unsigned) {
   ar& v.on;
 }
 template <class Archive>
+void serialize(Archive& ar, set_archive& v, unsigned) {
+  ar& v.cluster;
+  ar& v.target_checksum;
+  ar& v.reached;
+}
+template <class Archive>
 void serialize(Archive& ar, grant_lease& v, unsigned level) {
   ar& v.id;
   serialize_ttl(ar, v.ttl_ms);

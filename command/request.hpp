@@ -159,9 +159,16 @@ struct refusal {
   std::uint32_t retry_after_ms = 0; ///< a hint; 0: none
   std::string detail;               ///< one sentence for the user
   bool blames_body = false;         ///< of an invalid HTTP request, and not its parameters. Never encoded
+  /// It is forbidden by the connection_guard, whatever the user may do. Never encoded.
+  bool blames_connection = false;
 
   friend bool operator==(const refusal&, const refusal&) = default;
 };
+
+/// command/access_advice.hpp has the texts for `detail`.
+inline refusal refusal_by_guard(std::string_view detail) {
+  return {.kind = refusal_kind::forbidden, .detail = std::string{detail}, .blames_connection = true};
+}
 
 enum class node_role : std::uint8_t { forming = 0, follower = 1, candidate = 2, leader = 3, learner = 4 };
 

@@ -156,6 +156,10 @@ struct body_check {
   result<void> operator()(const revoke_lease& revoke) const { return validate_lease(revoke.id); }
   result<void> operator()(const access_change& change) const { return validate(change); }
   result<void> operator()(const collection_change& change) const { return validate(change); }
+  result<void> operator()(const set_archive& set) const {
+    if (set == set_archive{}) return {};
+    return error{errc::invalid_argument, "only the leader records an archive, automatically"};
+  }
   result<void> operator()(const skip_to_revision& skip) const {
     if (skip.revision <= skip_to_revision::revision_max) return {};
     return error{errc::invalid_argument, "the revision can be raised to at most " +

@@ -4,6 +4,7 @@
 // the cluster file, and docs/reference/configuration.md explains every key. Times are in milliseconds, sizes
 // in bytes.
 
+#include "base/connection_guard.hpp"
 #include "base/ids.hpp"
 #include "command/embedding.hpp"
 #include "command/search.hpp"
@@ -214,6 +215,14 @@ struct mcp_settings {
   friend bool operator==(const mcp_settings&, const mcp_settings&) = default;
 };
 
+/// [access]: what the ports allow to clients on other machines.
+struct access_settings {
+  bool trusted_network = false;
+  bool allow_plaintext_credentials = false;
+
+  friend bool operator==(const access_settings&, const access_settings&) = default;
+};
+
 /// The settings that a cluster file can have for all nodes.
 struct settings {
   raft_settings raft;
@@ -230,9 +239,12 @@ struct settings {
   read_replica_settings read_replicas = {};
   std::map<std::string, embedding_settings> embedding_models = {}; ///< [embedding.models.ALIAS]
   mcp_settings mcp = {};
+  access_settings access = {};
 
   /// `embedding`, with the empty alias, and `embedding_models`.
   std::map<std::string, embedding_settings> all_models() const;
+  /// Returns the guard of a port for HTTP or etcd's protocol that has these TLS settings.
+  connection_guard guard_of(const std::optional<tls_settings>& of_port) const;
 
   friend bool operator==(const settings&, const settings&) = default;
 };
@@ -298,6 +310,9 @@ struct node_config : settings {
   /// The default quota below levels::larger_quota; none: the file sets a quota.
   std::optional<std::uint64_t> base_quota_bytes = {};
   bool is_read_replica = false; ///< implies `join`
+  /// A new store gets an administrator, because nobody could use it otherwise: it is a single node in a
+  /// container, without a configuration file, a token file or a trusted network.
+  bool makes_administrator = false;
 
   /// The peer addresses of `members`, in the same order; nodes compare them when the cluster forms.
   std::vector<address> peer_addresses() const;

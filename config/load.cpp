@@ -45,15 +45,6 @@ void fit_to_memory(node_config& node) {
   if (cache == 0 && node.storage.values_on_disk) cache = default_value_cache_bytes(limit);
 }
 
-/// A port that other machines reach, and that lets in anybody.
-void notice_if_open(std::vector<std::string>& notices, const std::string& name, const address& port,
-                    const std::optional<tls_settings>& tls) {
-  if (!is_loopback(port.host) && (!tls || tls->ca.empty()))
-    notices.push_back(
-        name + " listens on " + port.to_string() + " without " + (tls ? "" : "encryption or ") +
-        "client certificates: until access control is on, whoever reaches it reads and writes everything");
-}
-
 std::vector<std::string> notices_about(const node_config& node) {
   std::vector<std::string> notices;
   const auto quota = node.limits.memory_quota_bytes;
@@ -74,9 +65,6 @@ std::vector<std::string> notices_about(const node_config& node) {
   if (count % 2 == 0 && !node.is_read_replica)
     notices.push_back(std::to_string(count) + " nodes survive the loss of no more nodes than " +
                       std::to_string(count - 1) + " do; an odd number is the better choice");
-  const auto& https = node.gateway.tls;
-  notice_if_open(notices, "HTTP", node.http, https);
-  if (node.etcd) notice_if_open(notices, "the etcd port", *node.etcd, node.etcd_port.tls);
   return notices;
 }
 
@@ -113,6 +101,13 @@ node_config build(const draft& all, std::size_t self, bool is_read_replica, cons
 }
 
 } // namespace
+
+connection_guard settings::guard_of(const std::optional<tls_settings>& of_port) const {
+  const bool checks_certificates = of_port && !of_port->ca.empty();
+  const bool has_certificate = tls || client_tls || gateway.tls || etcd_port.tls;
+  return {.needs_token = !access.trusted_network && !checks_certificates,
+          .refuses_credentials = has_certificate && !of_port && !access.allow_plaintext_credentials};
+}
 
 std::vector<address> node_config::peer_addresses() const {
   std::vector<address> out;
@@ -174,6 +169,9 @@ result<node_config> load_node(const start_arguments& given, const environment& e
   out.form_or_join = flags.form_or_join;
   out.admin_token_file = flags.admin_token_file.value_or("");
   out.initial_admin_token_file = flags.initial_admin_token_file.value_or("");
+  out.makes_administrator = flags.in_image && !flags.config && out.members.size() == 1 &&
+                            !is_loopback(out.http.host) && !out.access.trusted_network &&
+                            !flags.admin_token_file && !flags.initial_admin_token_file;
   return out;
 }
 

@@ -305,6 +305,16 @@ constexpr std::array table{
         "txn_operations", 1, troupe::limits::operations_max,
         "The most comparisons or operations in one list of a transaction, like etcd's `--max-txn-ops`."),
 
+    entry<&settings::access, &access_settings::trusted_network>(
+        "access", "trusted_network", 0, 1,
+        "While access control is off, whoever reaches a port may read and write everything. Otherwise the "
+        "node "
+        "serves only its own machine, and the clients with a certificate of that port's `client_ca`."),
+    entry<&settings::access, &access_settings::allow_plaintext_credentials>(
+        "access", "allow_plaintext_credentials", 0, 1,
+        "A port without TLS accepts logins and tokens from other machines, although the node has a "
+        "certificate. It is for a proxy that encrypts."),
+
     entry<&settings::mcp, &mcp_settings::enabled>("mcp", "enabled", 0, 1, "Serve `POST /mcp`."),
     entry<&settings::mcp, &mcp_settings::allow_writes>(
         "mcp", "allow_writes", 0, 1, "Offer the tools `put`, `patch` and `delete` to tokens that may write."),
@@ -323,9 +333,9 @@ constexpr std::array table{
         "key. `\"0\"` turns this off."),
 };
 
-constexpr std::array<std::string_view, 15> sections{
+constexpr std::array<std::string_view, 16> sections{
     "cluster", "node", "raft",       "storage", "limits", "http",          "search", "embedding",
-    "log",     "tls",  "client_tls", "etcd",    "backup", "read_replicas", "mcp"};
+    "log",     "tls",  "client_tls", "etcd",    "backup", "read_replicas", "mcp",    "access"};
 
 /// Returns the keys of each table: its texts, then its numbers and switches.
 std::map<std::string_view, std::vector<std::string_view>> keys_by_section() {

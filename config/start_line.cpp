@@ -40,6 +40,9 @@ constexpr option replica_option{"--read-replica", "READ_REPLICA", "--read-replic
 constexpr option token_option{"--admin-token-file", "ADMIN_TOKEN_FILE", "token file"};
 constexpr option initial_token_option{"--initial-admin-token-file", "INITIAL_ADMIN_TOKEN_FILE",
                                       "initial token"};
+// These have no flag. They override the keys of [access].
+constexpr option trusted_network_option{{}, "TRUSTED_NETWORK", "trusted_network"};
+constexpr option plaintext_option{{}, "ALLOW_PLAINTEXT_CREDENTIALS", "allow_plaintext_credentials"};
 
 /// For each Service, such as "troupe" or "troupe-peer", Kubernetes sets TROUPE_PORT or TROUPE_PEER_PORT to a
 /// URL such as "tcp://10.96.0.12:8000", and further variables with its parts.
@@ -52,11 +55,27 @@ bool is_of_kubernetes(std::string_view name, std::string_view value) {
 
 void notice_if_unknown(const std::string& variable, const environment& env, draft& into) {
   // The last ones are those of the image and of the command line.
-  constexpr auto known = std::to_array<std::string_view>(
-      {http_port_option.name, data_dir_option.name, node_id_option.name, peers_option.name,
-       peer_host_option.name, peer_port_option.name, log_level_option.name, join_option.name,
-       form_or_join_option.name, replica_option.name, token_option.name, initial_token_option.name,
-       "IMAGE_DATA_DIR", "ENDPOINTS", "CERTIFICATE", "KEY", "CA", "TOKEN", "REVISION"});
+  constexpr auto known = std::to_array<std::string_view>({http_port_option.name,
+                                                          data_dir_option.name,
+                                                          node_id_option.name,
+                                                          peers_option.name,
+                                                          peer_host_option.name,
+                                                          peer_port_option.name,
+                                                          log_level_option.name,
+                                                          join_option.name,
+                                                          form_or_join_option.name,
+                                                          replica_option.name,
+                                                          token_option.name,
+                                                          initial_token_option.name,
+                                                          trusted_network_option.name,
+                                                          plaintext_option.name,
+                                                          "IMAGE_DATA_DIR",
+                                                          "ENDPOINTS",
+                                                          "CERTIFICATE",
+                                                          "KEY",
+                                                          "CA",
+                                                          "TOKEN",
+                                                          "REVISION"});
   constexpr std::string_view prefix = "TROUPE_";
   if (!variable.starts_with(prefix) || is_of_kubernetes(variable, env(variable).value_or(""))) return;
   const auto name = variable.substr(prefix.size());
@@ -117,6 +136,11 @@ std::optional<given> pick_switch(bool flag, const option& o, const environment& 
   if (!ascii::equal_ignoring_case(text, "false") && text != "0")
     into.problems.add(found->where, in_quotes(found->text) + " is neither true nor false");
   return std::nullopt;
+}
+
+/// Gives the setting the value of its variable, if that is set.
+void override_switch(bool& setting, const option& o, const environment& env, draft& into) {
+  if (env && env("TROUPE_" + std::string{o.name})) setting = pick_switch(false, o, env, into).has_value();
 }
 
 /// For pick(): whether a value can be parsed.
@@ -332,6 +356,8 @@ start_arguments with_variables(start_arguments flags, const environment& env, dr
                            " overrides it");
   if (const auto level = parsed(pick(flags.log_level, log_level_option, env, into), parse_log_level, into))
     into.shared.log.level = *level;
+  override_switch(into.shared.access.trusted_network, trusted_network_option, env, into);
+  override_switch(into.shared.access.allow_plaintext_credentials, plaintext_option, env, into);
   const auto token = pick(flags.admin_token_file, token_option, env, into);
   const auto initial = pick(flags.initial_admin_token_file, initial_token_option, env, into);
   if (parsed(token, parse_path, into)) flags.admin_token_file = token->text;

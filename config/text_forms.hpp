@@ -66,8 +66,9 @@ using text_form =
 /// Returns a member of the settings. The class of the member tells in which part of them it is.
 template <class Settings, class Part, class Value>
 auto& member_in(Settings& all, Value Part::*member) {
-  const auto parts = std::tie(all.raft, all.storage, all.limits, all.gateway, all.search, all.embedding,
-                              all.log, all.etcd_port, all.backup, all.backup.to, all.read_replicas, all.mcp);
+  const auto parts =
+      std::tie(all.raft, all.storage, all.limits, all.gateway, all.search, all.embedding, all.log,
+               all.etcd_port, all.backup, all.backup.to, all.read_replicas, all.mcp, all.access);
   return std::get<std::conditional_t<std::is_const_v<Settings>, const Part&, Part&>>(parts).*member;
 }
 

@@ -91,8 +91,7 @@ std::vector<text_key> http_text_keys() {
        "Its private key in PEM, without a passphrase."},
       {"http.tls", "client_ca", tls_path{&tls_settings::ca}, "none",
        "With this file, every client needs a certificate from one of the CAs in it, which must not be "
-       "public, "
-       "nor that of `[tls]`."},
+       "public, nor that of `[tls]`."},
   };
 }
 

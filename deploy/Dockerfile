@@ -2,8 +2,9 @@
 #   docker build --file deploy/Dockerfile --tag troupe .
 # This builds the packages in a first stage, which takes some minutes. To use packages that deploy/package has made:
 #   docker build --file deploy/Dockerfile --tag troupe --build-context packages=build/packages .
-# Without arguments a container is a single node:
-#   docker run --publish 127.0.0.1:8000:8000 --volume troupe:/var/lib/troupe troupe
+# Without arguments a container is a single node, and a new one has its administrator's token in a file:
+#   docker run --name troupe --detach --publish 8000:8000 --volume troupe:/var/lib/troupe troupe
+#   docker exec troupe cat /var/lib/troupe/node/admin.token
 
 FROM debian:12 AS build
 COPY . /source

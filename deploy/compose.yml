@@ -23,7 +23,11 @@ x-node: &node
   cap_drop: [ALL]
   mem_limit: 1g
   pids_limit: 100
-  environment: # for `troupe` in the container
+  environment:
+    # The ports are published on loopback only, but to a node the host is another machine.
+    TROUPE_TRUSTED_NETWORK: "true"
+    TROUPE_ALLOW_PLAINTEXT_CREDENTIALS: "true"
+    # These are for `troupe` in the container.
     TROUPE_ENDPOINTS: n1:7000,n2:7000,n3:7000
     TROUPE_CERTIFICATE: /certificates/client.pem
     TROUPE_KEY: /certificates/client-key.pem

@@ -19,6 +19,9 @@ namespace troupe {
 /// Version of this protocol. client_requests::version adds the newest feature level that the client knows;
 /// answers are encoded at that level, or at the node's newest if that is lower.
 inline constexpr std::uint16_t client_protocol_version = 2;
+/// A peer port sets this bit in client_requests::version if the sender is another user of the machine
+/// (net/peers/client_frames.hpp). A client that sets it only loses the permissions of a member.
+inline constexpr std::uint16_t untrusted_client_bit = 0x8000;
 /// A larger batch is refused as a whole.
 inline constexpr std::size_t client_batch_bytes_max = 20 * 1024 * 1024;
 

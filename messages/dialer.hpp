@@ -25,6 +25,9 @@ struct dial_request {
 /// request waits for another one.
 using dialer_actor = caf::typed_actor<caf::replies_to<dial_request>::with<caf::strong_actor_ptr>>;
 
+/// The dialer's error if no TCP connection came about.
+inline constexpr auto nobody_listens = caf::sec::socket_operation_failed;
+
 /// What an error of the dialer says to a person. It continues a sentence that begins with the address, as in
 /// ": Connection refused" and " is an HTTP port".
 inline std::string dial_failure(const caf::error& e, const caf::actor_system& system) {

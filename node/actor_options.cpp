@@ -15,7 +15,9 @@ namespace {
 /// A follower that has been silent for longer counts as away. Generous, because installing a large snapshot
 /// takes a while.
 constexpr std::int64_t follower_silence_ms = 10'000;
-constexpr std::int64_t joining_patience_ms = 1'000;
+/// Former peers call within peer_link_options::redial_ms. The peer identity actor has four ticks a second, so
+/// this comes to half a second.
+constexpr std::int64_t founder_listens_ms = 450;
 
 unsigned ticks(std::chrono::milliseconds time, std::chrono::milliseconds tick) {
   return static_cast<unsigned>(
@@ -118,6 +120,7 @@ peer_identity_options options_of_peer_identity(node_parts& p) {
   o.fresh_cluster = p.fresh_cluster;
   o.restart = p.restart;
   o.rebuilt = !p.data.recoveries.empty();
+  o.listen_ms = founder_listens_ms;
   o.join = c.join;
   o.form_or_join = c.form_or_join;
   o.build.version = TROUPE_VERSION;
@@ -134,8 +137,6 @@ peer_link_options options_of_link(const node_parts& p, const config::address& pe
   for (auto& m : p.config->members)
     if (m.peer == peer && m.id) o.peer_name = m.id->name;
   o.dials = config::dials(self, peer);
-  // The members do not know the address of a joining node, so the joining node has to dial early.
-  if (p.config->join) o.patience_ms = joining_patience_ms;
   o.incarnation = p.incarnation;
   o.seed = seed;
   return o;

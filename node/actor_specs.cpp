@@ -359,10 +359,6 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
     out.push_back({"admin_token", [p](const supervisor_actor&) {
                      return spawn_admin_token(*p->system, *p->new_admin, p->raft);
                    }});
-  else if (const auto& file = p->config->admin_token_file; !file.empty())
-    out.push_back({"admin_token", [p, file](const supervisor_actor&) {
-                     return spawn_open_cluster_warning(*p->system, file, p->raft);
-                   }});
 }
 
 } // namespace

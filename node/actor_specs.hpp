@@ -64,8 +64,8 @@ struct node_parts {
   std::shared_ptr<search_metrics> searches;
   caf::actor_system* client_system = nullptr; ///< null: the node has no client port
   net::middleman_options client_middleman;
-  std::optional<admin_token> new_admin;     ///< for --admin-token-file
-  std::function<add_token()> initial_token; ///< for --initial-admin-token-file
+  std::optional<admin_token> new_admin; ///< for --admin-token-file
+  std::optional<first_token> initial_token;
   std::shared_ptr<known_cluster> cluster;
   std::shared_ptr<node_memory> memory;
   std::shared_ptr<memory_metrics> memory_gauges;

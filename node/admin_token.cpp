@@ -53,29 +53,19 @@ caf::behavior admin_token_behavior(caf::event_based_actor* self, admin_token tok
   };
 }
 
-caf::behavior open_cluster_warning_behavior(caf::event_based_actor* self, const std::string& file,
-                                            const request_handler_actor& raft) {
-  const request question{.id = 1, .body = access_request{.own = true}, .from = {member_caller}};
-  self->send(self, caf::tick_atom_v);
-  return {
-      [=](caf::tick_atom) {
-        caf::anon_send(raft, request_batch{{question}}, caf::actor_cast<answer_sink_actor>(self));
-      },
-      [=](answer_batch& batch) {
-        const auto* access = std::get_if<access_listing>(&batch.answers.front().body);
-        if (!access)
-          self->delayed_send(self, admin_token_pause, caf::tick_atom_v);
-        else if (!access->on)
-          spdlog::warn(
-              "--admin-token-file: {} exists and is not read, and access control is off: EVERYBODY MAY "
-              "READ AND WRITE. To make its token the first administrator's, use "
-              "--initial-admin-token-file",
-              file);
-      },
-  };
-}
-
 } // namespace
+
+result<void> write_token_file(const std::string& path, const std::string& secret) {
+  const auto line = secret + "\n";
+  ::unlink(path.c_str()); // of an earlier start; if it stays, open() says so
+  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  const bool written =
+      fd >= 0 && ::write(fd, line.data(), line.size()) == std::ssize(line) && ::fsync(fd) == 0;
+  const int why = errno;
+  if (fd >= 0) ::close(fd);
+  if (written) return {};
+  return error{errc::inaccessible, "cannot write " + path + ": " + std::strerror(why)};
+}
 
 result<std::optional<admin_token>> prepare_admin_token(const std::string& file) {
   if (file.empty()) return std::nullopt;
@@ -87,26 +77,13 @@ result<std::optional<admin_token>> prepare_admin_token(const std::string& file) 
     return std::nullopt;
   }
   const auto token = net::draw_token(std::string{admin_name}, "admin-token-file", net::token_ttl_default);
-  const auto path = unfinished_name(file);
-  const auto line = token.secret + "\n";
-  ::unlink(path.c_str()); // of an earlier start; if it stays, open() says so
-  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  const bool written =
-      fd >= 0 && ::write(fd, line.data(), line.size()) == std::ssize(line) && ::fsync(fd) == 0;
-  const int why = errno;
-  if (fd >= 0) ::close(fd);
-  if (!written)
-    return error{errc::inaccessible, "--admin-token-file: cannot write " + path + ": " + std::strerror(why)};
+  if (auto written = write_token_file(unfinished_name(file), token.secret); !written)
+    return error{errc::inaccessible, "--admin-token-file: " + written.error().detail};
   return admin_token{file, {token.command}};
 }
 
 caf::actor spawn_admin_token(caf::actor_system& system, admin_token token, request_handler_actor raft) {
   return system.spawn(admin_token_behavior, std::move(token), std::move(raft));
-}
-
-caf::actor spawn_open_cluster_warning(caf::actor_system& system, std::string file,
-                                      request_handler_actor raft) {
-  return system.spawn(open_cluster_warning_behavior, std::move(file), std::move(raft));
 }
 
 } // namespace troupe

@@ -43,6 +43,7 @@ result<void> serve_etcd(net::event_loop& loop, net::http_gateway& gateway, const
   if (!config.etcd) return {};
   net::grpc_server_options o{"etcd", config.etcd->host, config.etcd->port, std::move(tls)};
   o.certificate_users = config.etcd_port.certificate_users;
+  o.guard = config.guard_of(config.etcd_port.tls);
   const net::etcd_mount_options at_own_port{.at_http_port = false, .certificate_users = o.certificate_users};
   auto routes = std::make_shared<net::etcd_json_mount>(loop.front(), gateway, service, at_own_port);
   if (auto served = gateway.serve_guests(std::move(routes)); !served) return served;

@@ -51,7 +51,7 @@ troupe::exit_code check(const troupe::config::node_config& config) {
     std::fprintf(stderr, "trouped: %s\n", certificates.error().detail.c_str());
     return troupe::exit_code::refused;
   }
-  if (const auto token = troupe::read_initial_token(config.initial_admin_token_file); !token) {
+  if (const auto token = troupe::read_initial_token(config); !token) {
     std::fprintf(stderr, "trouped: %s\n", token.error().detail.c_str());
     return troupe::exit_code::refused;
   }
@@ -130,7 +130,7 @@ int main(int argc, char** argv) {
   app.add_flag("--read-replica", flags.read_replica, "join the cluster of the other nodes as a read replica");
   app.add_option(
          "--admin-token-file", flags.admin_token_file,
-         "unless this file exists: turn access control on, and write a token of the user admin into it")
+         "turn access control on; unless this file exists, reset the user admin and write its token there")
       ->type_name("FILE");
   app.add_option(
          "--initial-admin-token-file", flags.initial_admin_token_file,

@@ -69,6 +69,15 @@ void log_console(const config::node_config& config, bool is_https) {
   spdlog::info("the console is at {}://{}/console/", is_https ? "https" : "http", address.to_string());
 }
 
+void log_guard(const config::node_config& config) {
+  const auto is_guarded = [&](const config::address& port, const std::optional<config::tls_settings>& tls) {
+    return !config::is_loopback(port.host) && config.guard_of(tls).needs_token;
+  };
+  if (is_guarded(config.http, config.gateway.tls) ||
+      (config.etcd && is_guarded(*config.etcd, config.etcd_port.tls)))
+    spdlog::info("other machines need a token, even while access control is off ([access] trusted_network)");
+}
+
 /// Waiting helps if an address of this machine does not exist yet, as before the network is up.
 exit_code cannot_listen(const error& e) {
   return report({e.code == errc::unavailable ? exit_code::not_yet : exit_code::refused, e.detail});
@@ -86,6 +95,7 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   o.host = config.http.host;
   o.port = config.http.port;
   o.also_ipv6_loopback = config.has_default_host;
+  o.guard = config.guard_of(config.gateway.tls);
   o.limits.header_bytes_max = l.http_header_bytes;
   o.limits.body_bytes_max = l.http_body_bytes;
   o.limits.pipeline_max = l.pipelined_requests;
@@ -125,6 +135,7 @@ result<void> serve_monitoring(net::event_loop& loop, const config::node_config& 
   if (!config.monitoring) return {};
   options.host = config.monitoring->host;
   options.port = config.monitoring->port;
+  options.guard.needs_token = !config.access.trusted_network; // This port asks for no certificate.
   options.hosts.add_member(config.monitoring->to_string(), config.peer.to_string());
   if (const auto served =
           loop.serve<net::monitoring_port>(std::move(options), options_of_routes(config, alive));
@@ -198,6 +209,7 @@ struct port_tls {
 
 port_tls tls_of_ports(const certificate_list& credentials, prometheus::Registry& registry) {
   port_tls tls;
+  tls.peer.dials_members = true;
   for (auto& of_port : credentials) {
     tls.certificates.ports.emplace_back(of_port, registry);
     if (of_port->port() == net::tls_port::peer)
@@ -262,7 +274,7 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
   if (!return_freed_memory_in_background())
     spdlog::warn("could not start the thread that returns freed memory to the system");
   auto random = seeded();
-  const auto initial_token = read_initial_token(config.initial_admin_token_file);
+  auto initial_token = read_initial_token(config);
   if (!initial_token) return report({exit_code::refused, initial_token.error().detail});
 
   const auto uploads_end_ms = std::make_shared<std::atomic<std::int64_t>>(INT64_MAX);
@@ -313,9 +325,17 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
   std::get<search_setup>(search).models.front().embedder.cluster_is_new =
       !opened.recovered && !config.join && !config.form_or_join;
   log_console(config, tls.http != nullptr);
+  log_guard(config);
 
   const auto new_admin = prepare_admin_token(config.admin_token_file);
   if (!new_admin) return report({exit_code::refused, new_admin.error().detail});
+  if (*new_admin)
+    initial_token = first_token{"--admin-token-file"};
+  else if (!config.admin_token_file.empty())
+    initial_token = token_of_existing_file(config.admin_token_file);
+  else if (config.makes_administrator)
+    initial_token = token_of_container(config.data_dir, /*is_new_store=*/!opened.recovered);
+  if (!initial_token) return report({exit_code::refused, initial_token.error().detail});
 
   auto parts =
       std::make_shared<node_parts>(node_parts{.config = &config,

@@ -5,6 +5,7 @@
 #include "node/recover.hpp"
 #include "raft/identity_errors.hpp"
 #include "storage/folder/divergence_file.hpp"
+#include "storage/folder/superseded_file.hpp"
 
 #include <algorithm>
 
@@ -255,13 +256,18 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     if (m && !m->storage && !options.also_lost_log)
       return cannot_start{exit_code::storage, raft::identity_error::lost_log(self, *known)};
     if (is_removed(*identity, *record)) return refused(raft::identity_error::removed(self, *known));
+    const auto mark = storage::superseded_path(options.folder);
+    const auto is_marked = files.exists(mark);
+    if (!is_marked) return start_failure(is_marked.error());
+    if (m && *is_marked && !options.also_lost_log)
+      return refused(raft::identity_error::second_cluster(*m, mark));
   }
 
   opened_data out{std::move(*folder), *identity,    *record, nullptr, nullptr,
                   std::nullopt,       std::nullopt, {},      {},      {}};
   if (auto loaded = load_state(files, options, out); !loaded) {
     auto why = loaded.error();
-    if (why.code == errc::disk_full && out.values)
+    if (lacks_disk_space(why) && out.values)
       why.detail +=
           "; the values need space for a second copy: add space, or undo a change of [storage] values";
     if (is_disk_in_doubt(why) && out.newest_snapshot && out.newest_snapshot->is_sparse && !out.salvaged)
@@ -298,7 +304,7 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     return cannot_start{exit_code::storage, log.error().detail +
                                                 ". Replace this node; if no majority is left without it, see "
                                                 "`troupe recover` in docs/operate/recovery.md"};
-  if (!log && log.error().code == errc::disk_full)
+  if (!log && lacks_disk_space(log.error()))
     return refused(
         log.error().detail + "; the log needs " +
         config::format_size(options.reserve_bytes + 2 * options.segment_bytes) +

@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t recoveries_bytes_max = 256u << 10;
 /// No real counter reaches this: a million per second for two thousand years.
 constexpr std::uint64_t counter_max = std::uint64_t{1} << 56;
-constexpr std::uint64_t first_number_max = exact_number_max - first_number_multiple;
+constexpr std::uint64_t first_number_max = exact_number_max - 2 * skipped_numbers_min;
 
 std::string recoveries_path(const std::string& folder) {
   return folder + "/recoveries.log";
@@ -125,7 +125,8 @@ std::string audit_line(const surveyed_folder& from, const recovery_plan& plan) {
 
 /// The first revision and log index of the new cluster. Both use the same number, so that a client that has
 /// seen either can tell which number to exceed.
-result<std::uint64_t> first_number_after(const storage::state_machine& state, std::uint64_t seen) {
+result<std::uint64_t> first_number_after(const storage::state_machine& state, const recovery_order& order) {
+  const auto seen = order.above;
   if (seen >= first_number_max)
     return error{errc::invalid_argument, "no cluster has given the revision " + number(seen)};
   std::pair<const char*, std::uint64_t> counted[]{{"log index", state.applied().value},
@@ -138,7 +139,9 @@ result<std::uint64_t> first_number_after(const storage::state_machine& state, st
     highest = std::max(highest, value);
   }
   if (deliberately(bug::repeat_numbers_after_restore)) return highest + 1;
-  return (highest / first_number_multiple + 1) * first_number_multiple;
+  if (highest < order.unix_us && order.unix_us < first_number_max) return order.unix_us;
+  // The clock is wrong, or the revision was raised above it. Its time still tells two restores apart.
+  return highest + skipped_numbers_min + order.unix_us % skipped_numbers_min;
 }
 
 /// Checks the counters that continue from the old cluster: a damaged value must not leave them close to
@@ -169,7 +172,7 @@ result<recovered_folder> build(file_system& files, const initial_state& from, co
                                const std::vector<std::string>& earlier, const std::string& what) {
   auto& [state, certain, term, self] = from;
   if (auto checked = check_counters(state, term); !checked) return checked.error();
-  auto first = first_number_after(state, order.above);
+  auto first = first_number_after(state, order);
   if (!first) return first.error();
   membership alone{order.cluster, {self}};
   alone.members.front().storage = order.storage;
@@ -342,7 +345,7 @@ result<recovered_folder> save_as_backup(file_system& files, const surveyed_folde
   auto& state = *data->state;
   const auto certain = state.revision();
   if (auto applied = apply_as_surveyed(from, *data); !applied) return applied.error();
-  const auto first = first_number_after(state, order.above);
+  const auto first = first_number_after(state, order);
   if (!first) return first.error();
   const storage::renumbering numbers{index_t{*first}, revision_t{*first}, certain};
   const auto written = write_snapshot(files, storage::folder_above(order.output), state, numbers,

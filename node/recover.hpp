@@ -20,12 +20,11 @@
 
 namespace troupe {
 
-/// A new cluster starts its revisions and log indexes at a multiple of this number, above every number that
-/// the old cluster can have assigned, because clients keep them as entity tags, cursors and sessions.
-inline constexpr std::uint64_t first_number_multiple = std::uint64_t{1} << 40;
 /// Largest range of integers that clients with only floating-point numbers, such as JavaScript, represent
-/// exactly. It allows 8,191 successive restores, each from a backup of the previous cluster.
+/// exactly. The Unix time in microseconds stays below it until the year 2255.
 inline constexpr std::uint64_t exact_number_max = std::uint64_t{1} << 53;
+/// A new cluster whose numbers are ahead of the clock skips at least this many, and less than twice as many.
+inline constexpr std::uint64_t skipped_numbers_min = std::uint64_t{1} << 40;
 
 /// The contents of one data folder.
 struct surveyed_folder {
@@ -84,10 +83,11 @@ struct recovery_order {
   cluster_id cluster; ///< random
   storage_id storage; ///< random
   std::string record; ///< beginning of the line in recoveries.log: time, version and user
-  /// The highest revision that clients may have seen, in case it exceeds everything that this state's own
-  /// history has assigned: another cluster made from the same backup has assigned the same numbers. 0: there
-  /// was none.
-  std::uint64_t above = 0;
+  /// The Unix time in microseconds, at which the new cluster starts its revisions and log indexes. Clients
+  /// keep those as entity tags, cursors and sessions. No cluster assigns a million in a second, so the time
+  /// is above those of the old cluster, and of every earlier one that was made from the same data.
+  std::uint64_t unix_us = 0;
+  std::uint64_t above = 0; ///< The numbers also start above this one, in case a clock was wrong.
 };
 
 struct recovered_folder {

@@ -70,6 +70,8 @@ recovery_order order_for(const common_arguments& given) {
   auto random64 = [&] { return (std::uint64_t{device()} << 32) | device(); };
   recovery_order order;
   order.output = absolute(given.output);
+  order.unix_us = static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch() /
+                                             std::chrono::microseconds{1});
   order.above = given.above;
   order.cluster = {random64(), random64()};
   order.storage = {random64(), random64()};
@@ -91,20 +93,9 @@ result<void> check_distinct(const std::vector<std::string>& folders) {
   return {};
 }
 
-/// Returns the directory that the path lies in, also by a symbolic link; null if it lies in none of them.
-const std::string* folder_around(const std::string& path, const std::vector<std::string>& folders) {
-  const auto resolved = [](const std::string& name) {
-    std::error_code unreadable;
-    const auto real = std::filesystem::weakly_canonical(absolute(name), unreadable);
-    return unreadable ? absolute(name) : real.string();
-  };
-  for (const auto& folder : folders)
-    if (!path.empty() && resolved(path).starts_with(resolved(folder) + "/")) return &folder;
-  return nullptr;
-}
-
-/// Refuses a new directory within a data directory, with which it would be deleted one day.
-result<void> check_new_directory(const std::string& path) {
+/// Refuses an output within a data directory, which is to stay as it is, and would take the output along if
+/// it is deleted one day.
+result<void> check_outside(const std::string& option, const std::string& path) {
   if (path.empty()) return {};
   std::error_code unreadable;
   auto around = std::filesystem::weakly_canonical(absolute(path), unreadable);
@@ -112,19 +103,16 @@ result<void> check_new_directory(const std::string& path) {
     around = around.parent_path();
     if (std::filesystem::exists(around / "node.id", unreadable))
       return error{errc::invalid_argument,
-                   "--new-dir has to be outside of the data directory " + around.string()};
+                   option + " has to be outside of the data directory " + around.string()};
   }
   return {};
 }
 
-/// Refuses a backup that would not go where its name seems to say, or into a directory that is to stay as it
-/// is.
 result<void> check_outputs(const arguments& given) {
   if (given.backup == "-")
     return error{errc::invalid_argument, "--backup cannot write to standard output; name a file"};
-  if (const auto* around = folder_around(given.backup, given.folders))
-    return error{errc::invalid_argument, "--backup has to be outside of the data directory " + *around};
-  return check_new_directory(given.output);
+  if (auto outside = check_outside("--backup", given.backup); !outside) return outside;
+  return check_outside("--new-dir", given.output);
 }
 
 /// Refuses to continue while members of the old cluster answer. Clients know both clusters by the same
@@ -240,7 +228,7 @@ int run(const restore_arguments& given) {
     return report(
         {errc::invalid_argument, "--snapshot is required, or --from with the target of a continuous backup"},
         "restore");
-  if (auto apart = check_new_directory(given.output); !apart) return report(apart.error(), "restore");
+  if (auto apart = check_outside("--new-dir", given.output); !apart) return report(apart.error(), "restore");
   const auto order = order_for(given);
   const auto built = given.snapshot.empty() ? restore_archive(given, order) : restore_file(given, order);
   if (!built) return report(built.error(), "restore");
@@ -302,8 +290,7 @@ Exit codes:
 
 void add_common(CLI::App& app, common_arguments& given) {
   app.add_option("--above", given.above,
-                 "start revisions above this one: the highest that clients may have seen in an earlier\n"
-                 "cluster that was built from the same backup or directories")
+                 "start revisions above this one, and not only above the Unix time in microseconds")
       ->transform(natural_number)
       ->type_name("REVISION");
   app.add_flag("--ignore-running", given.ignore_running,

@@ -27,9 +27,9 @@ bool is_same_node(const member& a, const member& b) {
 } // namespace
 
 bootstrap::bootstrap(member self, std::vector<std::string> addresses, bootstrap_record from_disk,
-                     cluster_id fresh_cluster)
+                     cluster_id fresh_cluster, bool listens)
     : self_(std::move(self)), addresses_(std::move(addresses)), fresh_cluster_(fresh_cluster),
-      durable_(std::move(from_disk)) {
+      listens_(listens), durable_(std::move(from_disk)) {
   TROUPE_ASSERT(self_.id && self_.storage && fresh_cluster_,
                 "a node needs an id and random bits to form a cluster");
   TROUPE_ASSERT(std::is_sorted(addresses_.begin(), addresses_.end()) &&
@@ -50,6 +50,11 @@ bootstrap::bootstrap(member self, std::vector<std::string> addresses, bootstrap_
   review();
 }
 
+void bootstrap::end_listening() {
+  listens_ = false;
+  review();
+}
+
 void bootstrap::connected(const std::string& address) {
   if (!is_listed(address) || address == self_.peer_address) return;
   refusals_.erase(address);
@@ -58,6 +63,7 @@ void bootstrap::connected(const std::string& address) {
 
 void bootstrap::disconnected(const std::string& address) {
   met_.erase(address);
+  callers_.erase(address);
   refusals_.erase(address);
   review();
 }
@@ -79,15 +85,25 @@ void bootstrap::step(const std::string& from, const handshake_message& m) {
     if (auto reply = check_hello(known, *greeting).reply) send(from, std::move(*reply));
     return;
   }
-  if (!is_listed(from)) {
-    if (auto* greeting = std::get_if<hello>(&m))
-      send(from,
-           hello_refused{hello_verdict::stale_list,
-                         identity_error::not_in_list(self_, addresses_, from, *greeting), durable_.accepted});
-    return;
-  }
-  std::visit([&](auto& body) { receive(from, body); }, m);
+  if (is_listed(from))
+    std::visit([&](auto& body) { receive(from, body); }, m);
+  else
+    receive_unlisted(from, m);
   review();
+}
+
+void bootstrap::receive_unlisted(const std::string& from, const handshake_message& m) {
+  if (const auto* greeting = std::get_if<hello>(&m)) {
+    if (greeting->record.formed && !durable_.accepted) {
+      callers_.insert(from);
+      return greet(from);
+    }
+    send(from,
+         hello_refused{hello_verdict::stale_list,
+                       identity_error::not_in_list(self_, addresses_, from, *greeting), durable_.accepted});
+  } else if (const auto* refused = std::get_if<hello_refused>(&m); refused && callers_.erase(from) != 0) {
+    if (refused->members) knows_another_folder(from, *refused->members);
+  }
 }
 
 void bootstrap::receive(const std::string& from, const hello& m) {
@@ -199,6 +215,7 @@ void bootstrap::form_if_all_accepted() {
 
 void bootstrap::propose_if_all_met() {
   if (durable_.accepted || writing_ || met_.size() + 1 != addresses_.size()) return;
+  if (listens_ || !callers_.empty()) return;
   membership v{fresh_cluster_, {self_}};
   for (auto& [address, theirs] : met_) {
     if (theirs.record.accepted || theirs.joining || theirs.self.id < self_.id) return;

@@ -19,6 +19,10 @@
 // (replaced_storage), so it cannot contradict votes and acknowledgements that it has forgotten. No entry is
 // committed before all members have durably accepted the same V.
 //
+// A cluster that has grown has members that are not on the list of its founders. If the founders lose their
+// folders, only those members can tell. So a node listens before it proposes, and asks each formed node that
+// calls whether its cluster knows another folder of this one.
+//
 // Liveness. If a folder is lost between the first acceptance and the last one, V can never form. The nodes
 // report that, and an operator has to resolve it.
 //
@@ -53,10 +57,12 @@ class bootstrap {
 public:
   /// `addresses` are sorted, unique and contain self.peer_address. `fresh_cluster` is random; it becomes the
   /// cluster id if this node proposes the membership. A list of one address forms a cluster as soon as the
-  /// record is persisted.
+  /// record is persisted. If it `listens`, this node proposes no membership before end_listening().
   bootstrap(member self, std::vector<std::string> addresses, bootstrap_record from_disk,
-            cluster_id fresh_cluster);
+            cluster_id fresh_cluster, bool listens = false);
 
+  /// Former peers have had the time to call.
+  void end_listening();
   /// The link to this address is up. Sends a hello.
   void connected(const std::string& address);
   /// The link is down. The node there has to say hello again.
@@ -84,6 +90,7 @@ private:
   void receive(const std::string& from, const formed_membership& m);
   void receive(const std::string& from, const hello_refused& m);
 
+  void receive_unlisted(const std::string& from, const handshake_message& m);
   void consider(const std::string& from, const membership& offered);
   void learn_formed(const std::string& from, const membership& formed);
   bool knows_another_folder(const std::string& from, const membership& theirs);
@@ -105,6 +112,8 @@ private:
   const std::vector<std::string> addresses_;
   const cluster_id fresh_cluster_;
 
+  bool listens_;
+  std::set<std::string> callers_; ///< formed nodes that are not listed, and have not answered the hello yet
   bootstrap_record durable_;
   std::optional<bootstrap_record> writing_;     ///< not durable yet
   bool handed_out_ = false;                     ///< ready() has returned writing_

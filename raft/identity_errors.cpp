@@ -52,6 +52,17 @@ std::string foreign_folder(const std::string& data_folder, const cluster_id& clu
          "directory, or replace it as docs/operate/recovery.md says";
 }
 
+std::string second_cluster(const member& self, const std::string& mark) {
+  return name(self) +
+         " is a member of a cluster whose other nodes still run, but this data directory has a second "
+         "cluster of "
+         "its own. Start the node with its former directory, or replace it as docs/operate/recovery.md says; "
+         "`troupe recover --backup` saves what was written here. To keep this cluster instead, stop the "
+         "other "
+         "nodes, and delete " +
+         mark;
+}
+
 std::string replica_of_another_cluster(const member& node, const cluster_id& cluster) {
   return "the read replica " + name(node) + " has the data of cluster " + cluster.to_string() +
          ", but its voters are in another one. If they were restored or recovered, stop the read replica, "

@@ -16,6 +16,8 @@ std::string replaced(const member& node, const membership& known, bool is_self);
 std::string folder_of_another_node(const member& self, const membership& known);
 /// Most nodes of the cluster file belong to another cluster than this folder.
 std::string foreign_folder(const std::string& data_folder, const cluster_id& cluster);
+/// `self` runs a cluster of one in the place of a member of another cluster. The file `mark` says so.
+std::string second_cluster(const member& self, const std::string& mark);
 /// The read replica `node` has the data of `cluster`, and meets another one.
 std::string replica_of_another_cluster(const member& node, const cluster_id& cluster);
 std::string acceptance_lost(const member& self, const std::string& address);

@@ -7,6 +7,7 @@
 namespace troupe::raft {
 
 void own_identity::set_members(const known_members& known, std::int64_t now_ms) {
+  is_alone_ = known.newest.members.size() == 1;
   if (is_read_replica(self_.storage) && find_storage(known.committed, self_))
     listed_at_ = std::max(known.committed_at, known.commit);
   else if (find_storage(known.newest, self_))
@@ -30,6 +31,10 @@ std::optional<stop_reason> own_identity::refused(const std::string& address, con
     if (r.reason == hello_verdict::removed && !is_member) stop_soon(*r.members, now_ms);
     return std::nullopt;
   }
+  // It has started without its folder, and has founded a cluster before a former peer could call.
+  if (const auto* former = r.members->find(self_.id);
+      is_alone_ && !rebuilt_ && former && former->peer_address == self_.peer_address)
+    return stop_reason{kind::second_cluster, {}, *r.members};
   // A single node can have the wrong folder. When most listed nodes agree on another cluster, this node has
   // it, even if it reaches its own cluster elsewhere: the cluster file says that it belongs to the other one.
   // This does not hold when nodes of its own cluster are listed too, or when the folder was rebuilt. Nodes

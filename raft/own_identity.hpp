@@ -22,6 +22,7 @@ struct stop_reason {
     removed,        ///< `members` is a committed membership without this node
     lost_log,       ///< the disk lost entries that this node had acknowledged to a leader of `members`
     foreign_folder, ///< most listed nodes belong to another cluster
+    second_cluster, ///< it is alone in its cluster, and has the place of a member of `members`
   };
   kind why;
   std::string sentence = {};
@@ -56,6 +57,7 @@ private:
   const std::vector<std::string> listed_;
   const bool rebuilt_;
   log_position listed_at_;
+  bool is_alone_ = false;
   std::set<std::string> foreign_to_; ///< connected listed nodes that belong to another cluster
   std::optional<deadline> stop_;     ///< the removal of this node is committed
   membership members_without_;       ///< the members after the removal

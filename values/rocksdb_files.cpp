@@ -8,6 +8,8 @@
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
@@ -66,6 +68,13 @@ private:
 };
 // NOLINTEND(readability-identifier-naming)
 
+/// Under a low limit of the process, connections take up to half of it, and the log needs some files too.
+int open_tables_max() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return value_store_descriptors;
+  return static_cast<int>(std::min<rlim_t>(value_store_descriptors, limit.rlim_cur / 3));
+}
+
 bool is_store_file(std::string_view name) {
   const auto digits = name.find_first_not_of("0123456789");
   if (digits != 0 && digits != std::string_view::npos) {
@@ -104,7 +113,7 @@ rocksdb::Options rocksdb_options() {
   o.allow_fallocate = false;
   o.info_log = std::make_shared<silent_logger>();
   o.stats_dump_period_sec = o.stats_persist_period_sec = 0;
-  o.max_open_files = value_store_descriptors;
+  o.max_open_files = open_tables_max();
   o.max_file_opening_threads = 1;
   o.max_manifest_file_size = 16 << 20;
   o.bytes_per_sync = 1 << 20; // one large sync would delay those of the log
@@ -119,13 +128,14 @@ rocksdb::Options rocksdb_options() {
 
 result<void> result_of(const rocksdb::Status& status, const std::string& path) {
   if (status.ok()) return {};
-  const auto text = status.ToString();
+  auto text = status.ToString();
   // RocksDB has no codes for these.
   const auto says = [&](int number) { return text.ends_with(std::generic_category().message(number)); };
   const auto code = status.IsNoSpace() || says(EDQUOT) || says(EMFILE) || says(ENFILE) ? errc::disk_full
                     : says(EACCES) || says(EPERM) || says(EROFS)                       ? errc::inaccessible
                     : status.IsIOError() && !says(ENOENT)                              ? errc::io_error
                                                                                        : errc::corrupt;
+  if (says(EMFILE) || says(ENFILE)) text += open_files_advice;
   return error{code, text.find(path) == std::string::npos ? path + ": " + text : text};
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/file.hpp"
 #include "values/rocksdb_erasure.hpp"
+#include "values/rocksdb_joining.hpp"
 
 #include <sys/stat.h>
 
@@ -66,7 +67,8 @@ public:
     if (auto ready = prepare_directory(); !ready) return ready;
     if (auto opened = reopen(exists_ ? rocksdb_tables::mode::write : rocksdb_tables::mode::create); !opened)
       return opened;
-    return merge_overlays(*db_);
+    if (auto merged = merge_overlays(*db_); !merged) return merged;
+    return join_small_tables(*db_);
   }
 
   result<void> write(std::span<const numbered_value> values) override {
@@ -75,12 +77,14 @@ public:
     // Any failure of this call shows in that write.
     ::mkdir(directory_.c_str(), S_IRWXU);
     if (auto added = db_->add(values, true); !added) return added;
-    return merge_overlays(*db_);
+    if (auto merged = merge_overlays(*db_); !merged) return merged;
+    return join_small_tables(*db_, {values.front().first, values.back().first});
   }
 
   result<void> erase(std::span<const std::uint64_t> numbers) override {
-    if (auto allowed = allow_writes(); !allowed) return allowed;
-    return erase_from(*db_, numbers);
+    if (auto allowed = allow_writes(); !allowed || numbers.empty()) return allowed;
+    if (auto erased = erase_from(*db_, numbers); !erased) return erased;
+    return join_small_tables(*db_, {numbers.front(), numbers.back()});
   }
 
   result<std::uint64_t> verify(std::uint64_t from, std::size_t bytes) override {

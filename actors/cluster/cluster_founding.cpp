@@ -20,8 +20,17 @@ constexpr std::int64_t missing_period_ms = 5'000;
 cluster_founding::cluster_founding(identity_context& ctx, identity_file& file, const handshake_links& links,
                                    const start_advice& advice)
     : ctx_(ctx), file_(file), links_(links), advice_(advice),
-      bootstrap_(ctx.options.self, ctx.options.addresses, file.record().bootstrap,
-                 ctx.options.fresh_cluster) {}
+      bootstrap_(ctx.options.self, ctx.options.addresses, file.record().bootstrap, ctx.options.fresh_cluster,
+                 ctx.options.listen_ms != 0) {
+  if (ctx.options.listen_ms != 0) listening_.emplace(ctx.now_ms, ctx.options.listen_ms);
+}
+
+cluster_founding::progress cluster_founding::time_passed() {
+  if (!listening_ || !listening_->passed(ctx_.now_ms)) return progress::goes_on;
+  listening_.reset();
+  bootstrap_.end_listening();
+  return carry_out();
+}
 
 cluster_founding::progress cluster_founding::received(const std::string& address,
                                                       const raft::handshake_message& message) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/cluster/handshake_links.hpp"
+#include "base/deadline.hpp"
 #include "raft/bootstrap.hpp"
 
 namespace troupe {
@@ -22,6 +23,8 @@ public:
 
   // These give an event to the bootstrap, and carry out its output.
   [[nodiscard]] progress received(const std::string& address, const raft::handshake_message& message);
+  /// Call it with each tick. It ends the time in which the node only listens.
+  [[nodiscard]] progress time_passed();
   /// Call it every raft::hello_period_ms.
   [[nodiscard]] progress tick();
 
@@ -50,6 +53,7 @@ private:
   const handshake_links& links_;
   const start_advice& advice_;
   raft::bootstrap bootstrap_;
+  std::optional<deadline> listening_;
   std::string last_problem_;         ///< of the bootstrap; it is logged when it changes
   cluster_forming reported_;         ///< as last sent to the Raft actor
   std::string last_missing_;         ///< as last logged

@@ -55,6 +55,7 @@ void identity_driver::handle(const link_answered& a) {
 
 void identity_driver::handle(const tick& t) {
   ctx_.now_ms = t.steady_ms;
+  if (founding_) follow(founding_->time_passed());
   if (checking_ && !checking_->tick()) return;
   if (ctx_.now_ms < next_hello_ms_) return;
   next_hello_ms_ = ctx_.now_ms + raft::hello_period_ms;

@@ -2,6 +2,7 @@
 
 #include "raft/identity_errors.hpp"
 #include "raft/peer_identity.hpp"
+#include "storage/folder/superseded_file.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -114,6 +115,13 @@ void peer_checking::stop(const raft::stop_reason& reason) {
         is_read_replica(self.storage)
             ? raft::identity_error::replica_of_another_cluster(self, accepted.cluster)
             : raft::identity_error::foreign_folder(ctx_.options.data_folder, accepted.cluster));
+  case kind::second_cluster: {
+    const auto& directory = ctx_.options.data_folder;
+    if (const auto marked = storage::mark_superseded(*ctx_.options.files, directory); !marked)
+      ctx_.warn(marked.error().detail);
+    return ctx_.stop_node(exit_code::refused,
+                          raft::identity_error::second_cluster(self, storage::superseded_path(directory)));
+  }
   case kind::removed:
     // Recorded in the folder, so that the node does not vote if it is started where no other node can refuse
     // it.

@@ -34,6 +34,7 @@ struct peer_identity_options {
   bool form_or_join = false; ///< likewise, but only after this node has met a cluster that exists
   build_info build;          ///< of this node
   restart_commands restart = {};
+  std::int64_t listen_ms = 0; ///< for former peers, before this node founds a cluster
 };
 
 class peer_identity_parts;

@@ -58,7 +58,7 @@ std::string why_not_taken(const peer_link_state& s, const link_hello& theirs) {
   return {};
 }
 
-void schedule_dial(peer_link_pointer self) {
+void schedule_dial(peer_link_pointer self, bool may_be_gone) {
   auto& s = self->state;
   s.backoff_ms = std::clamp(s.backoff_ms * 2, s.options.backoff_min_ms, s.options.backoff_max_ms);
   // Random in the upper half, so that nodes that lost their links at the same time do not dial at the same
@@ -66,6 +66,7 @@ void schedule_dial(peer_link_pointer self) {
   s.dial_at_ms = s.now_ms + s.backoff_ms / 2 + static_cast<std::int64_t>(s.random() % (s.backoff_ms / 2 + 1));
   // This side dials rarely, so that it hardly ever meets a dial of the other side.
   if (!s.options.dials) s.dial_at_ms += s.options.patience_ms;
+  if (may_be_gone) s.dial_at_ms = std::min(s.dial_at_ms, s.now_ms + s.options.redial_ms);
 }
 
 /// Abandons an unfinished dial: a late answer to it has an old generation.
@@ -84,7 +85,7 @@ void go_down(peer_link_pointer self, std::string_view why) {
   s.identity.reset();
   s.missing = missing_link{s.now_ms};
   s.backoff_ms = 0;
-  schedule_dial(self);
+  schedule_dial(self, /*may_be_gone=*/true);
   self->send(s.peer_identity, link_state{s.options.peer_address, false});
 }
 
@@ -112,10 +113,10 @@ void go_up(peer_link_pointer self, const link_hello& theirs, caf::strong_actor_p
 }
 
 /// `why` continues a sentence that begins with the peer.
-void dial_failed(peer_link_pointer self, std::string why) {
+void dial_failed(peer_link_pointer self, std::string why, bool may_be_gone = false) {
   auto& s = self->state;
   s.dialing = s.greeting = false;
-  schedule_dial(self);
+  schedule_dial(self, may_be_gone);
   spdlog::debug("link: {}{}", name_of(s), why);
   s.missing.failed(std::move(why));
 }
@@ -153,7 +154,8 @@ void dial(peer_link_pointer self) {
             if (generation == self->state.generation) say_hello(self, port, generation);
           },
           [=](caf::error& e) {
-            if (generation == self->state.generation) dial_failed(self, dial_failure(e, self->system()));
+            if (generation == self->state.generation)
+              dial_failed(self, dial_failure(e, self->system()), e == nobody_listens);
           });
 }
 
@@ -345,7 +347,7 @@ void receive(peer_link_pointer self, const link_frame& f) {
 void on_tick(peer_link_pointer self, const tick& t) {
   auto& s = self->state;
   s.now_ms = t.steady_ms;
-  if (!std::exchange(s.started, true) && !s.options.dials) s.dial_at_ms = s.now_ms + s.options.patience_ms;
+  if (!std::exchange(s.started, true) && !s.options.dials) s.dial_at_ms = s.now_ms + s.options.redial_ms;
   if (s.up) s.up->queue.time_passed(s.now_ms);
   if (s.up && s.now_ms - s.up->acknowledged_ms >= s.options.acknowledge_ms) acknowledge(self);
   if (s.up && s.up->silent.passed(s.now_ms)) go_down(self, "the peer stopped responding");

@@ -39,8 +39,11 @@ struct peer_link_options {
   std::string peer_host;
   std::uint16_t peer_port = 0;
   std::string peer_name; ///< for the log, until the peer has identified itself; empty: not known
-  bool dials = false;    ///< at once; false: only after patience_ms without a link
+  bool dials = false;    ///< at once; false: after redial_ms, or patience_ms if the peer has answered
   std::int64_t patience_ms = 3'000;
+  /// The longest pause of either side while there may be no process at the address. One that starts there
+  /// without its data directory has to hear of its cluster before it founds another (raft/bootstrap.hpp).
+  std::int64_t redial_ms = 250;
   incarnation_t incarnation;
   std::uint64_t seed = 0; ///< of the jitter
 

@@ -62,6 +62,7 @@ struct storage_facts {
   revision_t changes_kept_after;
   collection_table collections = {};
   bool has_model = false; ///< The cluster has an embedding model.
+  set_archive archive = {};
 };
 
 /// Follows each turn that has applied entries, with the results of those that this process proposed, by

@@ -10,14 +10,19 @@
 namespace troupe {
 
 void first_administrator::advance() {
-  if (!ctx_.options.initial_token || !has_caught_up()) return;
+  const auto& first = ctx_.options.initial_token;
+  if (!first || !first->make || !has_caught_up()) return;
   if (ctx_.facts.access.on_since()) {
     if (!std::exchange(settled_, true)) log_outcome();
   } else if (ctx_.facts.level >= level) {
     propose();
-  } else if (level_is_kept_below(ctx_, level) && !std::exchange(warned_, true)) {
-    spdlog::warn("--initial-admin-token-file: {}", why_no_administrator(ctx_));
+  } else if (level_is_kept_below(ctx_, level)) {
+    warn_once(why_no_administrator(ctx_));
   }
+}
+
+void first_administrator::warn_once(const std::string& problem) {
+  if (!std::exchange(warned_, true)) spdlog::warn("{}: {}", ctx_.options.initial_token->source, problem);
 }
 
 bool first_administrator::has_caught_up() {
@@ -32,20 +37,26 @@ bool first_administrator::has_caught_up() {
 
 void first_administrator::propose() {
   if (again_ && !again_->passed(ctx_.now_ms)) return;
+  const auto token = ctx_.options.initial_token->make();
+  if (!token) return warn_once(why_no_administrator(ctx_) + ", and " + token.error().detail);
   command c;
-  c.body = access_change{initial_administrator{ctx_.options.initial_token()}};
-  if (ctx_.propose_at_leader(c)) again_ = ctx_.due_in(propose_again_ms);
+  c.body = access_change{initial_administrator{*token}};
+  if (level_of_format(format_of(c)) <= ctx_.facts.level && ctx_.propose_at_leader(c))
+    again_ = ctx_.due_in(propose_again_ms);
 }
 
 void first_administrator::log_outcome() const {
-  const auto wanted = ctx_.options.initial_token();
-  const auto* token = ctx_.facts.access.token(wanted.hash.id());
-  if (!token || token->hash != wanted.hash)
-    spdlog::warn("--initial-admin-token-file: ignored, because the cluster has an administrator; the token "
-                 "in the file is not valid");
+  const auto& [source, make] = *ctx_.options.initial_token;
+  const auto wanted = make();
+  const auto* token = wanted ? ctx_.facts.access.token(wanted->hash.id()) : nullptr;
+  if (!token || token->hash != wanted->hash)
+    spdlog::warn("{}: ignored, because the cluster has an administrator; the token in the file is not valid",
+                 source);
+  else if (token->expires_s == add_token::never)
+    spdlog::info("{} has the token of the user {}, which does not expire", source, token->user);
   else
-    spdlog::warn("--initial-admin-token-file: the token of the user {} {} {}", token->user,
-                 token->expires_s > wanted.created_s ? "is valid until" : "expired at",
+    spdlog::warn("{}: the token of the user {} {} {}", source, token->user,
+                 token->expires_s > wanted->created_s ? "is valid until" : "expired at",
                  utc_text(token->expires_s));
 }
 

@@ -29,6 +29,7 @@ private:
   /// Returns whether this node has applied a read index that it got after its start, and asks for one if it
   /// has none. While a node replays its log, its access table is out of date.
   bool has_caught_up();
+  void warn_once(const std::string& problem);
   /// Sends the proposal to the leader, unless the last one is more recent than propose_again_ms.
   void propose();
   /// Logs the time at which the initial token expires, or that it was ignored because the cluster does not

@@ -49,6 +49,13 @@ struct backup_options {
   std::string key_id = {};         ///< empty: no encryption
 };
 
+/// Where the token of the first administrator comes from.
+struct first_token {
+  std::string source; ///< for messages: "--initial-admin-token-file"
+  /// Returns the token, valid from the call on, or why there is none. Empty: another actor proposes it.
+  std::function<result<add_token>()> make = {};
+};
+
 struct raft_options {
   raft::settings core;
   node_id self;
@@ -89,8 +96,8 @@ struct raft_options {
   std::string address_problem;            ///< as in cluster_status
   std::string etcd_url;                   ///< empty: it has no such port
   std::shared_ptr<known_cluster> cluster; ///< is set when the cluster has formed; may be null
-  /// Makes the token for the first administrator, valid from the call on. Empty: the node waits for none.
-  std::function<add_token()> initial_token;
+  /// With it, the node serves no client until access control is on.
+  std::optional<first_token> initial_token;
   bool allow_auth_disable = false; ///< it proposes to turn access control off when an administrator asks
   bool allows_read_replicas = false;
   std::int64_t read_replica_absence_ms = 600'000; ///< after which the leader removes one

@@ -67,7 +67,9 @@ void disk_health::set_full(bool full, std::string_view why) {
   const auto needed_mib = [&](std::uint64_t segments) {
     return (disk.bytes() + segments * disk.regular_segment_bytes() + (1U << 20) - 1) >> 20;
   };
-  if (full)
+  if (full && why.find(open_files_advice) != std::string_view::npos)
+    spdlog::error("log: refusing writes until the next segment can be opened: {}", why);
+  else if (full)
     spdlog::error("log: no space for the next segment, refusing writes until there is: {}. It needs {} MiB "
                   "free, and has {}; "
                   "even an empty node needs a volume of more than {} MiB ([storage] reserve_bytes and twice "

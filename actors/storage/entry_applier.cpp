@@ -19,6 +19,7 @@ storage_facts facts_of(const storage::state_machine& m) {
   facts.memory_alarm = m.memory_alarm();
   facts.level = m.level();
   facts.level_held = m.level_held();
+  facts.archive = m.archive();
   facts.history_bytes = m.history_bytes();
   facts.history_bytes_ever = m.history_bytes_ever();
   facts.sealed_bytes = m.sealed_bytes();

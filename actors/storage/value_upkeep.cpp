@@ -11,7 +11,8 @@ void value_upkeep::tend(bool disk_full) {
   if (done) return;
   const auto& why = done.error();
   if (why.code != errc::disk_full) return ctx_.out.send(fatal_failure{code_of_failure(why), why.detail});
-  if (!disk_full) spdlog::error("values: the disk is full: {}", why.detail);
+  if (!disk_full)
+    spdlog::error("values: {}{}", lacks_disk_space(why) ? "the disk is full: " : "", why.detail);
   ctx_.out.send(snapshot_report{.meta = {}, .why_not = {}, .disk_full = true, .is_about_values = true});
 }
 

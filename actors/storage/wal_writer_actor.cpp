@@ -93,7 +93,7 @@ void reset(wal_writer_pointer self, const log_reset& r) {
   s.raft = self->current_sender();
   auto done = s.commits->reset(r.meta);
   // The snapshot is installed already, so the node cannot continue with the old log.
-  if (!done && done.error().code == errc::disk_full)
+  if (!done && lacks_disk_space(done.error()))
     done = error{errc::disk_full, "no space, not even in the reserve, to restart the log after a snapshot"};
   if (!done) return fail_stop(self, done.error());
   s.staged_reset = r.meta;

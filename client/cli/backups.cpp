@@ -156,10 +156,13 @@ exit_code verify_backups(const cli_options& o, const archive_arguments& given) {
               intact ? exit_code::ok : exit_code::no);
 }
 
-exit_code flush_backups(const cli_options& o, std::uint64_t wait_ms) {
+exit_code flush_backups(const cli_options& o, std::uint64_t wait_ms, bool may_begin_archive) {
   const auto options = options_for_long_request(o, wait_ms, "an upload");
   if (!options) return say(o, options.error());
   client store{o.endpoints, *options};
+  if (may_begin_archive)
+    if (const auto forgotten = bounded_calls{store}.ask<command_result>(set_archive{}); !forgotten)
+      return say(o, forgotten.error());
   const auto done = bounded_calls{store}.ask<query_result>(flush_request{});
   if (!done) return say(o, done.error());
   const auto revision = done->revision.value;
@@ -193,7 +196,9 @@ void add_backups_commands(CLI::App& app, cli_actions& actions) {
   const auto wait_ms = std::make_shared<std::uint64_t>();
   auto* flush = add_command(*backups, "flush", "upload to the continuous backup now, and wait for it");
   add_wait(*flush, *wait_ms, "how long the upload may take");
-  actions[flush] = [wait_ms](const cli_options& o) { return flush_backups(o, *wait_ms); };
+  const auto begins = std::make_shared<bool>();
+  flush->add_flag("--new-archive", *begins, "begin a new archive if the target has lost the former one");
+  actions[flush] = [wait_ms, begins](const cli_options& o) { return flush_backups(o, *wait_ms, *begins); };
 }
 
 } // namespace troupe::client

@@ -35,7 +35,9 @@ result<std::string> http_url_of(const cli_options& o, const std::string& endpoin
              std::to_string(port->number);
   if (o.client.tls && !port->https)
     return failure{failure_kind::invalid,
-                   "the password would travel without TLS; to send it all the same, add --url " + url};
+                   "the password would travel without TLS; give the node [http.tls], or, if it has "
+                   "allow_plaintext_credentials, add --url " +
+                       url};
   // Where ports are forwarded, another program may have this one, and it must not get the password.
   http_port_client http{o.client};
   if (const auto answered = post_login(http, url, "{}"); !answered) return answered.error();

@@ -33,8 +33,10 @@ private:
     // etcdctl logs in for each command, and Go's client for each stream.
     token.command.evictable = true;
     response_.set_token(std::move(token.secret));
-    front().login({std::move(token.command), request_.password()}, call().client_address(),
-                  front().timeout_ms(), [this, alive = std::weak_ptr{alive_}](const password_result& result) {
+    login_request asked{std::move(token.command), request_.password()};
+    asked.guard = call().metadata().from.guard;
+    front().login(std::move(asked), call().client_address(), front().timeout_ms(),
+                  [this, alive = std::weak_ptr{alive_}](const password_result& result) {
                     if (!alive.expired()) guarded([&] { on_login(result); });
                   });
   }

@@ -18,7 +18,8 @@ template <class Then>
 void with_status(handler& h, Then then) {
   h.submit(h.request_of(status_request{}), [&h, then](answer_body& body) {
     const auto* why = std::get_if<refusal>(&body);
-    if (!why || why->kind != refusal_kind::forbidden) return then(h.expect<cluster_status>(body));
+    if (!why || why->kind != refusal_kind::forbidden || why->blames_connection)
+      return then(h.expect<cluster_status>(body));
     auto as_node = h.request_of(status_request{});
     as_node.from = {member_caller};
     h.submit(std::move(as_node), [&h, then](answer_body& again) {

@@ -78,6 +78,7 @@ void etcd_json_mount::on_request(http_request&& request, const http_exchange& ex
 
 credentials etcd_json_mount::sender_of(const http_request& request, const http_exchange& exchange) const {
   auto from = etcd_credentials_in(request.authorization.value_or(""));
+  from.guard = request.guard;
   if (!from.token && options_.certificate_users)
     from.certified_name = blob{gateway_.server(exchange).client_name(exchange.token).value_or("")};
   return from;

@@ -1,5 +1,6 @@
 #include "net/frontend/authenticator.hpp"
 
+#include "command/access_advice.hpp"
 #include "command/codec.hpp"
 #include "net/frontend/lost_answer.hpp"
 #include "net/secrets/secrets.hpp"
@@ -24,6 +25,7 @@ refusal invalid_access_change(const error& why) {
 
 void authenticator::login(login_request asked, std::string address, std::uint32_t timeout_ms,
                           password_handler reply) {
+  if (asked.guard.refuses_credentials) return reply({refusal_by_guard(credentials_need_tls)});
   if (asked.password.size() > password_bytes_max) return reply({wrong_login()});
   asked.token.password.emplace(); // the user's, once it is known
   if (auto valid = validate(access_change{asked.token}); !valid)

@@ -15,6 +15,7 @@ struct login_request {
   /// Only this node is to accept the token, and only for its status (access_request::local_login). Such a
   /// login needs no quorum.
   bool local = false;
+  connection_guard guard = {};
 };
 
 struct password_change {

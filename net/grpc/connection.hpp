@@ -36,6 +36,7 @@ private:
   void wake() override;
   std::string address() const override { return client_address(); }
   const blob& certified_name() const override { return certified_name_; }
+  connection_guard client_guard() const override { return guard(); }
 
   /// Starts the session after the TLS handshake. A client that does not speak TLS gets a refusal in plain
   /// text. After any other failure the connection ends without a session.

@@ -98,6 +98,7 @@ public:
   /// Returns the name in the client's certificate, for credentials::certified_name. It is empty if there is
   /// none, or if the port does not take certificates for users.
   virtual const blob& certified_name() const = 0;
+  virtual connection_guard client_guard() const = 0;
 };
 
 } // namespace troupe::net

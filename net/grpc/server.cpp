@@ -66,6 +66,7 @@ result<void> grpc_server::listen() {
   // A proxy that offers both needs HTTP/2 to pass on gRPC.
   wanted.alpn = options_.http1 ? "h2,http/1.1" : "h2";
   wanted.tcp_keepalive = true;
+  wanted.guard = options_.guard;
   wanted.make_connection = [this](accepted_socket&& accepted) {
     auto* http1 = options_.http1 ? &options_.http1() : nullptr;
     return std::make_shared<grpc_connection>(context_, options_.certificate_users, http1,

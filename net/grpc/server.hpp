@@ -25,6 +25,7 @@ struct grpc_server_options {
   /// Returns the listener that takes over the connections of clients that do not begin with the HTTP/2
   /// preface. If the function is empty, they get `advice`.
   std::function<listener&()> http1 = {};
+  connection_guard guard = {}; ///< as in listener_options
 };
 
 class grpc_server final : public protocol {

@@ -63,6 +63,7 @@ void grpc_stream::on_headers_end() {
   if (status_) return;
   // The fields that would tell may have been skipped.
   if (head_.bytes > link_.context.limits.header_bytes_max) head_.is_grpc = head_.is_post = true;
+  head_.metadata.from.guard = link_.client.client_guard();
   if (!head_.metadata.from.token) head_.metadata.from.certified_name = link_.client.certified_name();
   if (is_plain() && link_.context.pages) return serve_page();
   if (!is_plain()) link_.context.on_begun(head_.method);

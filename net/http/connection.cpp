@@ -131,6 +131,7 @@ bool http_connection::parse_some() {
     input_.consume(empty_lines_before(input_.data()));
     if (input_.size() == 0) return false;
     phase_.emplace<in_request>(shared_.budget->memory, host_);
+    parser()->request().guard = guard();
     parser()->header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
     parser()->body_limit(limits.body_bytes_max);
     if (!shared_.uploads.path.empty()) parser()->expect_uploads(shared_.uploads);

@@ -17,6 +17,7 @@ http_gateway::http_gateway(frontend& front, http_gateway_options options)
 result<void> http_gateway::listen() {
   listener_options port{"HTTP", options_.host, options_.port, options_.tls};
   port.also_ipv6_loopback = options_.also_ipv6_loopback;
+  port.guard = options_.guard;
   auto bound =
       http_server::listen(front_.context(), *this, std::move(port), options_.limits, front_.budget());
   if (!bound) return bound.error();

@@ -21,6 +21,7 @@ struct http_gateway_options {
   std::shared_ptr<const tls_credentials> tls; ///< null: plain HTTP
   http_hosts hosts;                           ///< names of this node from the configuration
   bool also_ipv6_loopback = false;            ///< as in listener_options
+  connection_guard guard = {};                ///< likewise
 };
 
 /// A request that waits for its response.

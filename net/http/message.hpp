@@ -3,6 +3,7 @@
 // An HTTP request and an HTTP response as plain values, without sockets, actors or parsers.
 
 #include "base/blob.hpp"
+#include "base/connection_guard.hpp"
 
 #include <array>
 #include <cstddef>
@@ -66,6 +67,7 @@ struct http_request {
   bool length_known = false;          ///< has a Content-Length or chunks; otherwise there is no body
   bool repeated_header = false;       ///< a header occurs more than once that must not
   http_sender sender = http_sender::own;
+  connection_guard guard;
   std::optional<std::string> foreign;       ///< the Host or Origin that decided about `sender`
   std::string body;                         ///< at most server_limits::body_bytes_max, unless it is an upload
   std::shared_ptr<const void> upload_share; ///< see http_server::admit()

@@ -60,6 +60,7 @@ parsed<http_request> mcp_exchange::begin(const http_request& request) {
   if (!message) return mcp_response(400, message.error().detail);
   if (message->id.empty()) return http_response{202, {}, {}, {}};
   authorization_ = request.authorization;
+  guard_ = request.guard;
   id_ = message->id;
   method_ = message->method;
   if (auto valid = check_version(*message, request.mcp_headers); !valid) return std::move(valid).response();
@@ -77,6 +78,7 @@ parsed<http_request> mcp_exchange::begin(const http_request& request) {
   http_request caller;
   caller.target = "/v1/whoami";
   caller.authorization = authorization_;
+  caller.guard = guard_;
   return caller;
 }
 
@@ -121,6 +123,7 @@ parsed<http_request> mcp_exchange::ask_for_tool() const {
   auto request = tool_->request();
   if (!request) return tool_result(request.error());
   request->authorization = authorization_;
+  request->guard = guard_;
   return *std::move(request);
 }
 

@@ -64,6 +64,7 @@ private:
 
   mcp_options options_;
   std::optional<std::string> authorization_; ///< the client's header, for all requests to the routes
+  connection_guard guard_;                   ///< likewise
   std::string id_;                           ///< the id of the JSON-RPC request, as JSON
   std::string method_;
   std::string agreed_version_;    ///< the protocol revision with which `initialize` is answered

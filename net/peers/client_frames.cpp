@@ -60,6 +60,13 @@ bool client_frames::is_down(std::string_view bytes) const {
          (why.size() == plain_error_.size() && why.ends_with(plain_error_.substr(code_and_category)));
 }
 
+/// The version is the first member, and CAF writes its high byte first.
+void client_frames::mark_untrusted(std::span<char> passed) const {
+  if (last_ != part::requests) return;
+  auto& high_byte = passed[requests_begin_.size()];
+  high_byte = static_cast<char>(high_byte | untrusted_client_bit >> 8);
+}
+
 std::size_t client_frames::next_bytes() const {
   return next_ == part::header ? caf::io::basp::header_size : payload_bytes_;
 }
@@ -94,7 +101,8 @@ client_frames::verdict client_frames::header(std::string_view bytes) {
 }
 
 client_frames::verdict client_frames::received(std::string_view bytes) {
-  switch (std::exchange(next_, part::header)) {
+  last_ = std::exchange(next_, part::header);
+  switch (last_) {
   case part::header: return header(bytes);
   case part::handshake:
     if (node_.empty() && is_node_id(bytes) && bytes != server_) node_ = bytes;

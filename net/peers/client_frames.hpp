@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -11,7 +12,7 @@ namespace troupe::net {
 
 /// CAF trusts the other side of a connection. This looks at the frames of its protocol (BASP) before CAF
 /// does, and passes only what a client of troupe has to send, in exactly that form. One for each connection
-/// to a client port.
+/// to a client port, and for each connection of another user to a peer port without TLS.
 class client_frames {
 public:
   /// Of all frames but those with requests.
@@ -27,6 +28,8 @@ public:
   /// A header, or the payload that it has announced. Precondition: they are next_bytes() bytes.
   verdict received(std::string_view bytes);
   std::size_t next_bytes() const;
+  /// Sets untrusted_client_bit in the bytes that have just passed, if they are requests.
+  void mark_untrusted(std::span<char> passed) const;
 
 private:
   enum class part { header, handshake, requests, monitor, down, skipped };
@@ -42,6 +45,7 @@ private:
   std::string plain_error_;    ///< one with only a code and a category, encoded
   std::string node_;           ///< the payload of the first handshake, which names the client
   std::set<caf::actor_id> senders_;
+  part last_ = part::header;
   part next_ = part::header;
   std::size_t payload_bytes_ = 0;
 };

@@ -1,6 +1,7 @@
 #include "net/peers/connection.hpp"
 
 #include "net/peers/direct_stream.hpp"
+#include "net/peers/socket_owner.hpp"
 
 #include <caf/io/basp_broker.hpp>
 #include <caf/io/network/default_multiplexer.hpp>
@@ -68,6 +69,9 @@ std::string certificate_problem(SSL* connection) {
   case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
   case X509_V_ERR_CERT_SIGNATURE_FAILURE:
     return "its certificate is not signed by a CA in tls.ca (for troupe: --ca)";
+  case X509_V_ERR_HOSTNAME_MISMATCH:
+  case X509_V_ERR_IP_ADDRESS_MISMATCH:
+    return "its certificate does not name this host; use a name or an address that is in the certificate";
   default: return std::string("its certificate is refused: ") + ::X509_verify_cert_error_string(verdict);
   }
   const auto code = ::ERR_peek_error();
@@ -207,7 +211,9 @@ public:
     if (!filter) return scribe::consume(unit, bytes, size);
     if (detached()) return false;
     switch (filter->received({static_cast<const char*>(bytes), size})) {
-    case client_frames::verdict::pass: return scribe::consume(unit, bytes, size);
+    case client_frames::verdict::pass:
+      filter->mark_untrusted(rd_buf());
+      return scribe::consume(unit, bytes, size);
     case client_frames::verdict::skip:
       stream_.configure_read(caf::io::receive_policy::exactly(filter->next_bytes()));
       return true;
@@ -267,8 +273,10 @@ private:
 
 /// Begins the handshake. None if that fails; then the caller still owns the socket.
 std::optional<tls_stream> begin_tls(int socket, bool accepts, const tls_credentials& credentials,
-                                    std::shared_ptr<tls_failure> failure) {
+                                    std::shared_ptr<tls_failure> failure, const std::string& host = {}) {
   auto connection = credentials.new_connection();
+  if (connection && !host.empty() && ::SSL_set1_host(connection.get(), host.c_str()) != 1)
+    return std::nullopt;
   auto* bio = connection && quiet_sockets() ? ::BIO_new(quiet_sockets()) : nullptr;
   if (!bio) return std::nullopt;
   BIO_set_fd(bio, socket, BIO_NOCLOSE);
@@ -286,8 +294,9 @@ std::optional<tls_stream> begin_tls(int socket, bool accepts, const tls_credenti
 class peer_doorman final : public caf::io::network::doorman_impl {
 public:
   peer_doorman(multiplexer& m, int socket, std::shared_ptr<const tls_credentials> credentials,
-               std::optional<client_frames> filter)
-      : doorman_impl(m, socket), credentials_(std::move(credentials)), filter_(std::move(filter)) {}
+               client_frames filter, trusted_clients trusted)
+      : doorman_impl(m, socket), credentials_(std::move(credentials)), filter_(std::move(filter)),
+        trusted_(trusted) {}
 
   bool new_connection() override {
     // As in doorman_impl: the multiplexer may not have removed the socket yet.
@@ -302,11 +311,14 @@ public:
 private:
   caf::io::scribe_ptr accept(int socket) {
     auto& m = acceptor_.backend();
-    if (filter_ && static_cast<std::size_t>(counted_.use_count()) > client_connections_max) {
+    const bool is_trusted =
+        trusted_ == trusted_clients::members && (credentials_ || is_from_own_user(socket));
+    if (!is_trusted && static_cast<std::size_t>(counted_.use_count()) > client_connections_max) {
       caf::io::network::close_socket(socket);
       return nullptr;
     }
-    const auto filtered = [this](auto scribe) {
+    const auto filtered = [this, is_trusted](auto scribe) {
+      if (is_trusted) return scribe;
       scribe->filter = filter_;
       scribe->counted = counted_;
       return scribe;
@@ -333,8 +345,10 @@ private:
 
   const std::shared_ptr<const tls_credentials> credentials_; ///< null: without TLS
   std::deque<std::shared_ptr<const handshake>> handshakes_;  ///< oldest first
-  const std::optional<client_frames> filter_;
-  const std::shared_ptr<const void> counted_ = std::make_shared<char>(); ///< each connection has a copy
+  const client_frames filter_;
+  const trusted_clients trusted_;
+  const std::shared_ptr<const void> counted_ =
+      std::make_shared<char>(); ///< each filtered connection has a copy
 };
 
 } // namespace
@@ -351,10 +365,11 @@ std::string tls_failure::get() const {
 }
 
 caf::io::scribe_ptr new_scribe(caf::io::network::multiplexer& backend, int socket,
-                               const tls_credentials* credentials, std::shared_ptr<tls_failure> failure) {
+                               const tls_credentials* credentials, std::shared_ptr<tls_failure> failure,
+                               const std::string& host) {
   auto& m = static_cast<multiplexer&>(backend);
   if (!credentials) return caf::make_counted<peer_scribe<caf::policy::tcp>>(m, socket, nullptr);
-  auto stream = begin_tls(socket, false, *credentials, std::move(failure));
+  auto stream = begin_tls(socket, false, *credentials, std::move(failure), host);
   if (stream)
     return caf::make_counted<peer_scribe<tls_stream>>(m, socket, stream->begun(), std::move(*stream));
   caf::io::network::close_socket(socket);
@@ -362,10 +377,10 @@ caf::io::scribe_ptr new_scribe(caf::io::network::multiplexer& backend, int socke
 }
 
 caf::io::doorman_ptr new_doorman(caf::io::network::multiplexer& backend, int socket,
-                                 std::shared_ptr<const tls_credentials> credentials,
-                                 std::optional<client_frames> filter) {
+                                 std::shared_ptr<const tls_credentials> credentials, client_frames filter,
+                                 trusted_clients trusted) {
   return caf::make_counted<peer_doorman>(static_cast<multiplexer&>(backend), socket, std::move(credentials),
-                                         std::move(filter));
+                                         std::move(filter), trusted);
 }
 
 } // namespace troupe::net

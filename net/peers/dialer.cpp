@@ -6,6 +6,7 @@
 #include "net/peers/middleman.hpp"
 #include "net/peers/name_resolver.hpp"
 #include "net/peers/port_protocol.hpp"
+#include "net/peers/socket_owner.hpp"
 
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
@@ -118,8 +119,8 @@ struct dial {
   caf::typed_response_promise<caf::strong_actor_ptr> promise;
 
   /// As dial_failure() has it.
-  void fail(const std::string& why) {
-    promise.deliver(caf::make_error(caf::sec::cannot_connect_to_node, why));
+  void fail(const std::string& why, caf::sec code = caf::sec::cannot_connect_to_node) {
+    promise.deliver(caf::make_error(code, why));
   }
 };
 
@@ -159,8 +160,10 @@ void explain(self_pointer self, dial d, const socket_address& address, const caf
 
 /// Called with the open socket. Has CAF greet the other side.
 void greet(self_pointer self, dial d, opened& connection) {
-  if (!connection.socket) return d.fail(": " + connection.socket.error().detail);
+  if (!connection.socket) return d.fail(": " + connection.socket.error().detail, nobody_listens);
   auto& options = self->state.options;
+  if (options.dials_members && !options.tls && !is_to_own_user(*connection.socket))
+    return d.fail(" belongs to another user of this machine; run the nodes as one user, or give them [tls]");
   // So that renewed files count at once. If they cannot be used, the connection begins with the former ones,
   // and the node says so (node/certificate_watch.hpp).
   if (options.tls) static_cast<void>(options.tls->refresh());
@@ -168,7 +171,8 @@ void greet(self_pointer self, dial d, opened& connection) {
   const int socket = connection.take();
   const auto address = peer_of(socket);
   limit_unacknowledged(socket, options.unacknowledged);
-  auto scribe = new_scribe(self->system().middleman().backend(), socket, options.tls.get(), failure);
+  auto scribe = new_scribe(self->system().middleman().backend(), socket, options.tls.get(), failure,
+                           options.dials_members ? "" : d.to.host);
   if (!scribe) return explain(self, d, address, caf::sec::cannot_connect_to_node, failure->get());
   self->request(self->state.broker, handshake_timeout, caf::connect_atom_v, std::move(scribe), d.to.port)
       .then(

@@ -39,9 +39,9 @@ result<std::uint16_t> publish_port(caf::actor_system& system, const node_port_ac
                                         std::to_string(port) +
                                         " cannot be opened: " + system.render(socket.error())};
   limit_unacknowledged(*socket, options.unacknowledged);
-  std::optional<client_frames> filter;
-  if (options.client_port) filter.emplace(system, system.node(), actor.id());
-  auto doorman = new_doorman(system.middleman().backend(), *socket, options.tls, std::move(filter));
+  auto doorman =
+      new_doorman(system.middleman().backend(), *socket, options.tls, {system, system.node(), actor.id()},
+                  options.client_port ? trusted_clients::none : trusted_clients::members);
   const auto bound = doorman->port();
   // What caf::io::middleman::publish does, which opens the port itself.
   caf::anon_send(system.middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP")),

@@ -31,7 +31,10 @@ struct middleman_options {
   /// Time-out of looking up the name of a peer, and then of connecting to it.
   std::chrono::milliseconds connect{1'000};
   bool client_port = false; ///< the other side is not trusted (net/peers/client_frames.hpp)
-  bool actor_loop = false;  ///< the actors run on the middleman's thread (net/peers/actor_loop.hpp)
+  /// The dialer of a node connects to members: with TLS whatever names their certificates have, and without
+  /// it only to those of its own user. That of a client checks the names, and no user.
+  bool dials_members = false;
+  bool actor_loop = false; ///< the actors run on the middleman's thread (net/peers/actor_loop.hpp)
 };
 
 /// Loads the middleman and sets its options. Call it after config.parse() and before the actor system is

@@ -73,8 +73,9 @@ parsed<void> check_restraints(const route& by, const http_request& request) {
 
 translation handled(const route& by, route_request& request) {
   translation out{by.family, by.handle(request)};
-  if (out.call && request.http.authorization && !out.call->from.caller)
-    out.call->from = read_authorization(*request.http.authorization);
+  if (!out.call || out.call->from.caller) return out;
+  if (request.http.authorization) out.call->from = read_authorization(*request.http.authorization);
+  out.call->from.guard = request.http.guard;
   return out;
 }
 

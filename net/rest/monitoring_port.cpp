@@ -36,6 +36,7 @@ monitoring_port::monitoring_port(frontend& front, http_gateway_options options, 
 result<void> monitoring_port::listen() {
   listener_options port{"monitoring", options_.host, options_.port, options_.tls};
   port.asks_for_certificate = false;
+  port.guard = options_.guard;
   auto bound = http_server::listen(front_.context(), *this, std::move(port), options_.limits, budget_);
   if (!bound) return bound.error();
   server_ = std::move(*bound);

@@ -152,9 +152,11 @@ void rest_mount::submit_password(http_call&& call, const http_exchange& exchange
     const auto& why = std::get<refusal>(result.body);
     gateway_.respond(exchange, unavailable(problems::too_many_guesses, why.detail, why.retry_after_ms));
   };
-  if (auto* login = std::get_if<login_request>(call.password.get()))
+  if (auto* login = std::get_if<login_request>(call.password.get())) {
+    login->guard = call.from.guard;
     return front_.login(std::move(*login), gateway_.server().client_address(exchange.token), call.timeout_ms,
                         std::move(reply));
+  }
   front_.set_password(std::get<password_change>(std::move(*call.password)), call.from, call.timeout_ms,
                       std::move(reply));
 }

@@ -218,9 +218,7 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
       return unusable(authority);
     // An intermediate CA is trusted without its root, as curl and Go trust it.
     ::X509_STORE_set_flags(::SSL_CTX_get_cert_store(settings), X509_V_FLAG_PARTIAL_CHAIN);
-    const bool required = mutual || !files.certificate_optional;
-    ::SSL_CTX_set_verify(settings, SSL_VERIFY_PEER | (required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0),
-                         nullptr);
+    ::SSL_CTX_set_verify(settings, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
     if (files.on_refusal && !report_refusals(settings, files.on_refusal))
       return error{errc::invalid_argument, "OpenSSL cannot be used"};
     // Browsers and Java choose among their certificates by these names.

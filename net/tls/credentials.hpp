@@ -30,12 +30,10 @@ struct tls_files {
   std::string key;
   std::string authority; ///< of the other side. May be empty for tls_port::http and tls_port::etcd
   tls_port port = tls_port::peer;
-  /// Of the client port for tls_port::peer, and of the peer port for the client and etcd ports, to keep them
-  /// apart. Empty: there is none.
+  /// Of the client port for tls_port::peer, and of the peer port for all others, to keep them apart. Empty:
+  /// there is none.
   std::string other_certificate = {};
   std::string other_authority = {};
-  /// For tls_port::http: a client may come without a certificate. One that it shows must be of the authority.
-  bool certificate_optional = false;
   refusal_handler on_refusal = {}; ///< none: nobody asks why a client was refused
 };
 

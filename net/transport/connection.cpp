@@ -10,7 +10,8 @@ namespace troupe::net {
 
 connection::connection(accepted_socket&& accepted)
     : owner_(accepted.owner), socket_(owner_.context(), std::move(accepted.socket)),
-      received_(std::move(accepted.received)), id_(accepted.id), surplus_(accepted.surplus) {
+      received_(std::move(accepted.received)), id_(accepted.id), surplus_(accepted.surplus),
+      guard_(accepted.guard) {
   if (!accepted.ssl) return;
   tls_ = std::make_unique<tls_session>(socket_, std::move(accepted.ssl));
   tls_->resume();

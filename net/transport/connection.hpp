@@ -21,6 +21,7 @@ struct accepted_socket {
   listener& owner;
   connection_id id = {};
   bool surplus = false; ///< it is beyond the node's limit of connections
+  connection_guard guard = {};
   // Set only by connection::hand_over(): the established TLS session, and the bytes already read.
   ssl_pointer ssl = nullptr;
   std::string received = {};
@@ -56,6 +57,8 @@ public:
 
   connection_id id() const { return id_; }
   bool closed() const { return closed_; }
+  /// Returns the guard of the port that has accepted the client, or none for a client on this machine.
+  connection_guard guard() const { return guard_; }
   /// Returns whether the client has closed the connection, or its sending side. Returns false once this
   /// connection is closed(). Costs one system call.
   bool client_has_closed();
@@ -146,6 +149,7 @@ private:
   std::string received_;
   connection_id id_;
   bool surplus_;
+  connection_guard guard_;
   bool proceeds_later_ = false;
   bool finished_ = false; ///< by finish_sending()
   bool closed_ = false;

@@ -65,6 +65,19 @@ std::uint16_t listen_at(tcp::acceptor& acceptor, const tcp::endpoint& endpoint, 
   return ec ? endpoint.port() : acceptor.local_endpoint(ec).port();
 }
 
+/// A process that connects to an address of its own machine has that address as its source, or one of
+/// loopback.
+bool is_from_this_machine(const tcp::socket& socket) {
+  error_code gone;
+  const auto client = socket.remote_endpoint(gone).address();
+  if (gone) return false;
+  const bool is_mapped = client.is_v6() && client.to_v6().is_v4_mapped();
+  if (is_mapped ? asio::ip::make_address_v4(asio::ip::v4_mapped, client.to_v6()).is_loopback()
+                : client.is_loopback())
+    return true;
+  return client == socket.local_endpoint(gone).address() && !gone;
+}
+
 void probe_when_idle(tcp::socket& socket) {
   error_code ignored;
   socket.set_option(tcp::socket::keep_alive{true}, ignored);
@@ -155,7 +168,10 @@ void listener::accept(entrance& at) {
   at.acceptor.async_accept([this, &at, self = shared_from_this()](error_code ec, tcp::socket socket) {
     if (ec == asio::error::operation_aborted || !accepting_) return;
     if (ec) return accept_later(at);
-    add({std::move(socket), *this});
+    accepted_socket accepted{std::move(socket), *this};
+    if (options_.guard != connection_guard{} && !is_from_this_machine(accepted.socket))
+      accepted.guard = options_.guard;
+    add(std::move(accepted));
     accept(at);
   });
 }
@@ -214,6 +230,7 @@ void listener::pass_on(connection& leaving, listener& to, std::string received) 
   accepted_socket passed{tcp::socket{context()}, to};
   if (leaving.tls_) passed.ssl = leaving.tls_->release();
   passed.received = std::move(received);
+  passed.guard = leaving.guard_;
   remove(leaving.id_);
   // Only the descriptor is used, so its address family does not matter.
   error_code ec;

@@ -5,6 +5,7 @@
 // thread runs the event loop. All functions but bind() must be called on that thread, and all callbacks run
 // there.
 
+#include "base/connection_guard.hpp"
 #include "base/result.hpp"
 #include "net/transport/node_budget.hpp"
 
@@ -56,6 +57,7 @@ struct listener_options {
   /// True: it listens on ::1 too, because some clients take only that for "localhost". It is no error if that
   /// fails.
   bool also_ipv6_loopback = false;
+  connection_guard guard = {}; ///< for the clients on other machines
 };
 
 struct listener_counters {

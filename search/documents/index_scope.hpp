@@ -11,6 +11,18 @@
 
 namespace troupe::search {
 
+/// Whether is_kubernetes_secret() may hold for this key. That is known without reading its value.
+inline bool may_be_kubernetes_secret(std::string_view key) {
+  return key.starts_with('/') && key.find("/secrets/") != std::string_view::npos;
+}
+
+/// No setting lets such a value into an index or to a model. The API server's default prefix is /registry;
+/// under another one, its JSON tells.
+inline bool is_kubernetes_secret(std::string_view key, std::string_view value) {
+  return key.starts_with("/registry/secrets/") ||
+         (may_be_kubernetes_secret(key) && value.starts_with(R"({"kind":"Secret","apiVersion":"v1")"));
+}
+
 /// Which values are indexed. Other values are not found and take no memory, except that engine::put() keeps a
 /// value that is too long, without its words, if it has a vector.
 struct index_scope {

@@ -75,7 +75,7 @@ std::vector<text_part> embeddable_parts(const document& d, std::span<const std::
 std::optional<std::string> text_to_embed(const index_scope& scope, const collection_table& collections,
                                          std::string_view key, std::string_view value, media_type type,
                                          feature_level level) {
-  if (!scope.covers(key, type, value.size())) return std::nullopt;
+  if (!scope.covers(key, type, value.size()) || is_kubernetes_secret(key, value)) return std::nullopt;
   const bool embeds_all = level >= levels::whole_embeddings;
   constexpr std::size_t former_default = 1 << 20; // of [search] value_bytes
   if (!embeds_all && scope.value_bytes_max == index_scope{}.value_bytes_max && value.size() > former_default)

@@ -89,7 +89,8 @@ void engine::put(std::string_view key, blob value, media_type type, revision_t m
   auto& i = *impl_;
   if (i.text && i.is_synonyms(key))
     return i.set_synonyms(synonyms{value.loaded().view(), i.text->words()}, mod_revision);
-  if (!i.settings.scope.covers(key, type, has_vector ? 0 : value.size())) {
+  if (!i.settings.scope.covers(key, type, has_vector ? 0 : value.size()) ||
+      (may_be_kubernetes_secret(key) && is_kubernetes_secret(key, value.loaded().view()))) {
     if (const auto d = loaded ? i.docs.place_of(key) : std::nullopt) loaded->forget(*d);
     return erase(key);
   }

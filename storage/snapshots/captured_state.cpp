@@ -19,7 +19,8 @@ captured_state::captured_state(const state_parts& m)
            .memory_alarm = m.memory_alarm,
            .level = m.level,
            .level_held = m.level_held,
-           .proposals_forgotten = m.proposers.forgotten()};
+           .proposals_forgotten = m.proposers.forgotten(),
+           .archive = m.archive};
   state.version = state.version_of_content();
   oldest = state.compacted;
   readable = keys->oldest_readable();

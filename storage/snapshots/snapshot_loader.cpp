@@ -166,6 +166,7 @@ void snapshot_loader::impl::read_state(input_archive& in) {
   parts->memory_alarm = state.memory_alarm;
   parts->level = state.level;
   parts->level_held = state.level_held;
+  parts->archive = state.archive;
   require(parts->proposers.load(state.proposals_forgotten, parts->index));
   require(parts->keys->begin_load(state.compacted, state.revision));
 }

@@ -107,6 +107,7 @@ struct state_record {
   feature_level level = feature_level_first;
   bool level_held = false;
   index_t proposals_forgotten; ///< proposal_table::forgotten; from level 2 on
+  set_archive archive = {};    ///< from level 26 on
 
   std::uint8_t version_of_content() const {
     if (level != feature_level_first || level_held) return snapshot_state_version_level;
@@ -127,6 +128,7 @@ void serialize(Archive& ar, state_record& v, unsigned) {
     ar& v.level_held;
     ar& v.memory_alarm;
     if (v.level >= levels::eviction) ar& v.proposals_forgotten;
+    if (v.level >= levels::remembered_archive) ar& v.archive;
   } else if constexpr (Archive::is_loading::value) {
     v.memory_alarm = v.version == snapshot_state_version_alarm;
   }

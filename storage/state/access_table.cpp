@@ -285,7 +285,9 @@ struct access_rows {
            validate({put_user{one.name, one.roles}}) && store(std::move(one));
   }
   bool load(add_token&& one, index_t) {
-    if (!tokens.follows_all(one.hash.id()) || !users.find(one.user) || !validate({one})) return false;
+    const auto made_by =
+        one.expires_s == add_token::never ? access_change{initial_administrator{one}} : access_change{one};
+    if (!tokens.follows_all(one.hash.id()) || !users.find(one.user) || !validate(made_by)) return false;
     store_token(std::move(one));
     return true;
   }

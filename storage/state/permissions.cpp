@@ -81,7 +81,7 @@ public:
   bool may(const one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {
     return has(permission::members);
   }
-  bool may(const one_of<snapshot_now_request, backup_request, flush_request> auto&) {
+  bool may(const one_of<snapshot_now_request, backup_request, flush_request, set_archive> auto&) {
     return has(permission::snapshots);
   }
   bool may(const access_request& asked) { return asked.own || has(permission::users); }

@@ -59,6 +59,9 @@ bool state_machine::memory_alarm() const {
 feature_level state_machine::level() const {
   return parts_->level;
 }
+const set_archive& state_machine::archive() const {
+  return parts_->archive;
+}
 bool state_machine::level_held() const {
   return parts_->level_held;
 }

@@ -87,6 +87,8 @@ public:
   /// rise.
   feature_level level() const;
   bool level_held() const;
+  /// Returns the newest of these commands.
+  const set_archive& archive() const;
   std::uint64_t sessions() const;
   std::uint64_t idempotency_keys() const;
   /// Number of processes whose proposals are remembered, so that none is applied twice, and the memory they

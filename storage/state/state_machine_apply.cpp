@@ -155,6 +155,11 @@ struct state_parts::executor {
     s.memory_alarm = alarm.on;
     return applied();
   }
+  command_result operator()(const set_archive& set) const {
+    s.archive = set;
+    if (!set.reached) s.audit = "by=" + s.access.name_of(author) + " let the backup begin a new archive";
+    return applied();
+  }
   command_result operator()(const hold_feature_level& hold) const {
     s.set_level(s.level, hold.on, author);
     return applied();

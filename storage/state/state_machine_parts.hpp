@@ -43,6 +43,7 @@ struct state_parts {
   bool memory_alarm = false;
   feature_level level = feature_level_first; ///< the level in force
   bool level_held = false;
+  set_archive archive;
   feature_level known_level = feature_level_newest; ///< the newest level that this build supports
   std::shared_ptr<value_pool> values;               ///< null: all values stay in memory
 

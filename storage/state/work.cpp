@@ -111,7 +111,7 @@ private:
       sum_ += work_times(state_->keys->ends().bytes(), work::of_parsed_byte);
   }
   void add(const one_of<open_session, close_session, compact_history, set_memory_alarm, hold_feature_level,
-                        grant_lease, skip_to_revision> auto&) {
+                        grant_lease, skip_to_revision, set_archive> auto&) {
     sum_ += work::of_write;
   }
 

@@ -188,10 +188,10 @@ protected:
 };
 
 TEST_F(waiting, dials_only_after_a_while_without_a_link) {
-  for (std::int64_t t = 0; t < 3'000; t += 25)
+  for (std::int64_t t = 0; t < 250; t += 25)
     tick_to(t);
   EXPECT_EQ(dialer.count<dial_request>(), 0u);
-  tick_to(3'000);
+  tick_to(250);
   ASSERT_EQ(dialer.count<dial_request>(), 1u);
   dial_answered();
   auto number = remote.last<link_hello>().connection;
@@ -205,11 +205,26 @@ TEST_F(waiting, waits_again_after_each_link) {
   tick_to(0);
   accept(hello(1));
   remote_down();
-  for (std::int64_t t = 25; t < 3'000; t += 25)
-    tick_to(t);
+  tick_to(225);
   EXPECT_EQ(dialer.count<dial_request>(), 0u);
-  tick_to(3'100);
+  tick_to(250);
   EXPECT_EQ(dialer.count<dial_request>(), 1u);
+}
+
+TEST_F(waiting, dials_again_soon_if_nobody_listens_and_seldom_if_the_other_side_could_dial) {
+  const auto pause_after = [this](caf::sec failure) {
+    dialer.reply(dialer.log().back(), caf::make_error(failure));
+    dialer.clear();
+    s.run();
+    const auto since = now;
+    while (dialer.log().empty())
+      tick_to(now + 25);
+    return now - since;
+  };
+  tick_to(0);
+  tick_to(250);
+  EXPECT_EQ(pause_after(nobody_listens), 250);
+  EXPECT_GE(pause_after(caf::sec::cannot_connect_to_node), 3'000);
 }
 
 TEST_F(waiting, of_two_dials_that_meet_the_other_one_counts) {

@@ -56,7 +56,7 @@ TEST_F(readiness_test, an_upgrade_takes_no_node_out_of_service) {
 TEST_F(readiness_test, with_a_held_level_only_members_are_served_before_the_first_administrator) {
   const add_token token{{{1, 2, 3, 4}}, "admin", "t", 0, 100};
   auto options = ctx.options;
-  options.initial_token = [token] { return add_token{token}; };
+  options.initial_token = first_token{"a file", [token] { return add_token{token}; }};
   raft_context waiting{options, group.at("n2").out, {}};
   group.elect("n1");
   waiting.core.emplace(std::move(*ctx.core));

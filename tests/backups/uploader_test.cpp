@@ -33,6 +33,28 @@ TEST(uploader, makes_every_revision_restorable_across_leaders_and_feature_levels
   EXPECT_EQ(restore_moment(to.archive(), {})->state.level(), feature_level_newest);
 }
 
+TEST(uploader, continues_only_in_a_target_that_has_reached_the_remembered_entry) {
+  target own, stale, empty;
+  leader l{stale};
+  l.upload();
+  l.restart_with(own.open());
+  l.upload();
+  const auto reached = l.state.applied();
+  l.put("k");
+  for (auto* to : {&stale, &empty, &own}) {
+    const auto before = to->archive().objects;
+    l.restart_with(to->open());
+    auto order = l.order_with_snapshot();
+    order.reached = reached;
+    l.core->carry_out(order);
+    EXPECT_EQ(l.core->report().is_current, to == &own);
+    if (to == &own) break;
+    EXPECT_THAT(l.core->report().problem, HasSubstr("--new-archive"));
+    EXPECT_FALSE(l.core->has_work() || l.core->report().wants_snapshot);
+    EXPECT_EQ(to->archive().objects, before);
+  }
+}
+
 TEST(uploader, an_idle_period_is_recorded_in_a_single_object) {
   target to;
   leader l{to};

@@ -127,6 +127,13 @@ inline blob many_passages() {
   return encode_vectors({std::vector<passage>(count), std::vector<float>(2 * count, 1)});
 }
 
+/// Commands of format version 21, each for one reason.
+inline std::vector<command> level_26_commands() {
+  const add_token lasting{{{1, 2, 3, 4}}, "admin", "first", 1, add_token::never};
+  return {{{}, {}, set_archive{{1, 2}, 3, index_t{4}}},
+          {{}, {}, access_change{initial_administrator{lasting}}}};
+}
+
 /// Commands of format version 20, each for one reason.
 inline std::vector<command> lossless_commands() {
   const auto doing = [](operation op) { return command{{}, {}, transaction{{}, {std::move(op)}, {}}}; };

@@ -112,8 +112,8 @@ TEST(describe, prints_every_number_once) {
 
 TEST(describe, prints_the_notices) {
   auto s = node_of(three_nodes);
-  s.flags.host = "0.0.0.0";
-  EXPECT_THAT(describe(s.load().value()), HasSubstr("# notice: HTTP listens on 0.0.0.0:8000 without"));
+  s.variables[s.flags.variable_names.emplace_back("TROUPE_HOST")] = "0.0.0.0";
+  EXPECT_THAT(describe(s.load().value()), HasSubstr("# notice: ignored: TROUPE_HOST"));
 }
 
 } // namespace

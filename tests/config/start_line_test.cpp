@@ -169,8 +169,8 @@ TEST(start_line, host_is_where_http_listens) {
   const auto node = s.load().value();
   EXPECT_EQ(node.http.to_string(), "0.0.0.0:8000");
   EXPECT_EQ(node.peer.to_string(), "127.0.0.1:7000") << "peers stay on loopback";
-  ASSERT_EQ(node.notices.size(), 1u);
-  EXPECT_THAT(node.notices[0], HasSubstr("until access control is on"));
+  EXPECT_TRUE(node.notices.empty());
+  EXPECT_EQ(node.guard_of(node.gateway.tls), (connection_guard{.needs_token = true}));
 }
 
 TEST(start_line, the_peer_port_can_be_given) {

@@ -35,9 +35,17 @@ TEST(variables, variables_set_the_same_options_as_flags_and_flags_override_them)
   EXPECT_EQ(s.load()->peer.port, 7200);
 }
 
+TEST(variables, override_the_table_access_in_both_directions) {
+  auto s = with({{"TRUSTED_NETWORK", "false"}, {"ALLOW_PLAINTEXT_CREDENTIALS", "1"}});
+  s.flags.config = "c.toml";
+  s.files["c.toml"] = "[access]\ntrusted_network = true\n";
+  EXPECT_EQ(s.load().value().access, (access_settings{false, true}));
+  EXPECT_THAT(s.load().value().notices, ElementsAre());
+}
+
 TEST(variables, are_named_in_errors) {
-  for (const std::string name :
-       {"PEER_HOST", "PEER_PORT", "LOG_LEVEL", "JOIN", "ADMIN_TOKEN_FILE", "INITIAL_ADMIN_TOKEN_FILE"})
+  for (const std::string name : {"PEER_HOST", "PEER_PORT", "LOG_LEVEL", "JOIN", "TRUSTED_NETWORK",
+                                 "ADMIN_TOKEN_FILE", "INITIAL_ADMIN_TOKEN_FILE"})
     EXPECT_THAT(with({{name, ""}}).problems(), HasSubstr("TROUPE_" + name + ": "));
 }
 

@@ -66,6 +66,7 @@ public:
     if (change) change(options);
     if (tls) options.tls = tls_credentials::read(*tls).value();
     options.connect = 500ms;
+    options.dials_members = true;
     config.set("scheduler.max-threads", std::size_t{1});
     announce_network_messages(config);
     configure_middleman(config, options);

@@ -90,6 +90,7 @@ public:
 
   void wake() override { woken_ = true; }
   std::string address() const override { return "127.0.0.1"; }
+  connection_guard client_guard() const override { return {}; }
   const blob& certified_name() const override { return name; }
 
 private:

@@ -39,11 +39,11 @@ private:
 
 class transport_test : public ::testing::Test {
 protected:
-  void start(const char* alpn) {
+  void start(const char* alpn, bool asks_for_certificate = false) {
     auto files = of_server.put(certificate{"n1", &authority}, authority);
     files.port = tls_port::http;
-    files.certificate_optional = true;
     listener_options options{"test", "127.0.0.1", 0, tls_credentials::read(files).value(), alpn};
+    options.asks_for_certificate = asks_for_certificate;
     options.make_connection = [](accepted_socket&& accepted) {
       return std::make_shared<greeter>(std::move(accepted));
     };
@@ -87,7 +87,7 @@ TEST_F(transport_test, alpn_is_ignored_if_no_protocol_is_configured) {
 }
 
 TEST_F(transport_test, a_client_is_named_only_by_a_valid_certificate_of_the_trusted_authority) {
-  start(nullptr);
+  start(nullptr, /*asks_for_certificate=*/true);
   EXPECT_EQ(http_client{showing(certificate{"ada", &authority})}.receive_line(), "ada");
   const certificate other{"other"};
   EXPECT_EQ(http_client{showing(certificate{"ada", &other})}.receive_line(), std::nullopt);

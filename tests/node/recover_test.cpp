@@ -80,9 +80,10 @@ struct recover_test : testing::Test {
       out.push_back(look(disk, p));
     return out;
   }
+  static constexpr std::uint64_t now_us = 1'767'225'600'000'000;
   static recovery_order order() {
     return {"/new", cluster_id{9, 9}, storage_id{5, 5},
-            "2026-01-01T00:00:00Z version=1 by=somebody@somewhere"};
+            "2026-01-01T00:00:00Z version=1 by=somebody@somewhere", now_us};
   }
   /// Writes a backup of this state.
   static std::string back_up(file_system& disk, storage::state_machine& state) {
@@ -212,8 +213,7 @@ TEST_F(recover_test, the_new_folder_has_all_data_and_one_member) {
   ASSERT_TRUE(plan);
   auto built = rebuild(disk, folders, *plan, order());
   ASSERT_TRUE(built) << built.error().detail;
-  EXPECT_EQ(built->entry, index_t{first_number_multiple})
-      << "above every index that the old cluster can have given";
+  EXPECT_EQ(built->entry, index_t{now_us}) << "above every index that the old cluster can have given";
   EXPECT_EQ(built->term, term_t{3}) << "after every term that the folder knows of";
   EXPECT_EQ(built->keys, 49u);
 
@@ -225,7 +225,7 @@ TEST_F(recover_test, the_new_folder_has_all_data_and_one_member) {
   EXPECT_EQ(alone.cluster, (cluster_id{9, 9}));
   ASSERT_EQ(alone.members.size(), 1u);
   EXPECT_EQ(alone.members[0], (member{node_id{"n1"}, storage_id{5, 5}, "n1:1", "n1:2", true}));
-  EXPECT_EQ(data.state->revision(), revision_t{first_number_multiple});
+  EXPECT_EQ(data.state->revision(), revision_t{now_us});
   for (std::uint64_t i = 2; i <= 50; ++i)
     EXPECT_EQ(read(*data.state, "k" + std::to_string(i)).value.view(), "value " + std::to_string(i));
 
@@ -247,7 +247,7 @@ TEST_F(recover_test, recoveries_log_keeps_all_lines) {
   ASSERT_EQ(data.recoveries.size(), 1u);
   auto& line = data.recoveries[0];
   for (auto* part : {"by=somebody@somewhere", "old_members=n1,n2,n3", "lost_members=n2,n3", "last_index=5",
-                     "writes_may_be_lost=yes", "begins_at=1099511627776"})
+                     "writes_may_be_lost=yes", "begins_at=1767225600000000"})
     EXPECT_NE(line.find(part), std::string::npos) << part << " in " << line;
 }
 
@@ -296,7 +296,7 @@ TEST_F(recover_test, a_backup_is_restored_for_any_node) {
   ASSERT_TRUE(data.recovered);
   self.storage = storage_id{5, 5};
   EXPECT_EQ(data.recovered->snapshot.members, (membership{cluster_id{9, 9}, {self}}));
-  EXPECT_EQ(data.recovered->snapshot.index, index_t{first_number_multiple});
+  EXPECT_EQ(data.recovered->snapshot.index, index_t{now_us});
   ASSERT_EQ(data.recoveries.size(), 1u);
   EXPECT_NE(data.recoveries[0].find("restored from=/backup"), std::string::npos) << data.recoveries[0];
 }
@@ -318,7 +318,7 @@ TEST_F(recover_test, no_number_is_reused_after_a_restore) {
   auto data = open_new(disk);
   driver restored{std::move(*data.state)};
   restored.term = restored.m.applied_term();
-  const revision_t beginning{first_number_multiple};
+  const revision_t beginning{now_us};
   EXPECT_EQ(restored.m.revision(), beginning);
   EXPECT_EQ(restored.get("balance", beginning), "100") << "it can be read at its first revision";
   for (auto before : {revision_t{2}, lost_tag, beginning - 1})
@@ -333,25 +333,26 @@ TEST_F(recover_test, no_number_is_reused_after_a_restore) {
   EXPECT_EQ(restored.apply(late).code, outcome::session_unknown);
 }
 
-TEST_F(recover_test, repeated_restores_use_increasing_numbers) {
+TEST_F(recover_test, repeated_restores_use_different_numbers_even_if_the_clock_is_behind) {
   member self{node_id{"n1"}, {}, "n1:1", "n1:2", true};
   driver machine;
   machine.m.apply(raft::first_entry(three));
   auto first = back_up(disk, machine.m);
-  auto begin_of = [&](const std::string& backup, const std::string& folder, std::uint64_t above = 0) {
+  auto begin_of = [&](const std::string& backup, const std::string& folder, std::uint64_t unix_us) {
     auto o = order();
     o.output = folder;
-    o.above = above;
-    auto built = restore(disk, backup, self, o);
-    return built ? built->revision.value : 0;
+    o.unix_us = unix_us;
+    return restore(disk, backup, self, o).value().revision.value;
   };
-  ASSERT_EQ(begin_of(first, "/new"), first_number_multiple);
+  ASSERT_EQ(begin_of(first, "/new", now_us), now_us);
+  EXPECT_EQ(begin_of(first, "/again", now_us + 1'000'000), now_us + 1'000'000);
   driver second{std::move(*open_new(disk).state)};
   second.term = second.m.applied_term();
-  auto given = second.apply(putting("k", "v")).revision.value;
-  EXPECT_EQ(begin_of(back_up(disk, second.m), "/newer"), 2 * first_number_multiple);
-  // The backup does not contain the numbers that the first restored cluster has assigned.
-  EXPECT_EQ(begin_of(first, "/again", given), 2 * first_number_multiple);
+  const auto given = second.apply(putting("k", "v")).revision.value;
+  const auto newer = back_up(disk, second.m);
+  const auto behind = begin_of(newer, "/behind", 5'000'000);
+  EXPECT_GE(behind, given + skipped_numbers_min);
+  EXPECT_EQ(begin_of(newer, "/behind-again", 6'000'000), behind + 1'000'000);
 }
 
 TEST_F(recover_test, restores_end_where_numbers_are_no_longer_exact) {
@@ -360,12 +361,13 @@ TEST_F(recover_test, restores_end_where_numbers_are_no_longer_exact) {
   machine.m.apply(raft::first_entry(three));
   auto backup = back_up(disk, machine.m);
   auto o = order();
-  o.above = exact_number_max - first_number_multiple;
+  o.above = exact_number_max - 2 * skipped_numbers_min;
   EXPECT_EQ(restore(disk, backup, self, o).error().code, errc::invalid_argument);
   o.above -= 1;
   auto last = restore(disk, backup, self, o);
   ASSERT_TRUE(last) << last.error().detail;
-  EXPECT_EQ(last->revision.value, exact_number_max - first_number_multiple);
+  EXPECT_GT(last->revision.value, o.above);
+  EXPECT_LT(last->revision.value, exact_number_max);
 }
 
 /// The lost majority may have committed other entries at the same indexes, and so other writes with the same
@@ -391,8 +393,8 @@ TEST_F(recover_test, uncertain_revisions_match_no_entity_tag) {
   EXPECT_EQ(certain.create_revision, revision_t{8});
   auto uncertain = read(*data.state, "k10");
   EXPECT_EQ(uncertain.value.view(), "value 10");
-  EXPECT_EQ(uncertain.mod_revision, revision_t{first_number_multiple});
-  EXPECT_EQ(uncertain.create_revision, revision_t{first_number_multiple});
+  EXPECT_EQ(uncertain.mod_revision, revision_t{now_us});
+  EXPECT_EQ(uncertain.create_revision, revision_t{now_us});
   EXPECT_EQ(data.state->keys(), 19u);
 }
 

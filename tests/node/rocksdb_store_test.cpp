@@ -59,6 +59,26 @@ protected:
   const values all = values_in(0, 12);
 };
 
+TEST_F(rocksdb_files, few_tables_hold_the_values_of_many_small_writes_and_those_that_erasures_leave) {
+  const auto tables = [this] {
+    return std::ranges::count_if(files(), [](auto& one) { return is_table_file(one.first); });
+  };
+  const auto store = open();
+  auto kept = values_in(0, 100);
+  for (const auto& one : kept)
+    ASSERT_TRUE(store->write({&one, 1}));
+  EXPECT_LE(tables(), 20);
+  for (std::uint64_t extent = 1; extent <= 30; ++extent) {
+    const values large{{extent * value_extent_bytes, blob{std::string(5 << 20, 'x')}},
+                       {extent * value_extent_bytes + (5 << 20), blob{"it stays"}}};
+    ASSERT_TRUE(store->write(large) && store->erase(numbers{large.front().first}));
+    kept.push_back(large.back());
+  }
+  EXPECT_LE(tables(), 20);
+  EXPECT_EQ(listed(*store).value(), numbers_of(kept));
+  EXPECT_TRUE(has_all(*store, kept));
+}
+
 TEST_F(rocksdb_files, verifying_an_open_store_finds_every_bit_flip_that_would_break_a_restart) {
   const auto store = open();
   fill(*store);

@@ -151,14 +151,9 @@ def test_a_restart_does_not_revive_a_revoked_token(make_cluster):
     assert len(manage(cluster, "GET /v1/tokens")["tokens"]) == 1
 
 
-def test_the_initial_token_closes_an_open_cluster_where_admin_token_file_only_warns(make_cluster):
-    cluster = make_cluster(size=1)
-    node = cluster.nodes[0]
+def test_the_initial_token_closes_an_open_cluster(make_cluster):
+    node = make_cluster(size=1).start().nodes[0]
     file = give(node, TOKEN.encode())
-    node.extra = ["--admin-token-file", str(file)]
-    cluster.start()
-    wait_logged(node, FLAG)
-    assert all("warn" in line for line in node.log_path.read_text().splitlines() if FLAG in line)
     # A bearer token of another form may be meant for a proxy.
     ask(node, "eyJhbGciOiJub25lIn0.e30.", "PUT /v1/kv/k", 1, 201)
     assert node.terminate() == 0

@@ -31,6 +31,25 @@ TEST(bootstrap, one_node_forms_at_once) {
   expect_all_formed(c);
 }
 
+TEST(bootstrap, a_founder_waits_for_the_verdict_of_a_formed_node_that_calls_while_it_listens) {
+  const member self{node_id{"n1"}, {1, 1}, "n1:7000", "n1:8000", true};
+  const member former{node_id{"n1"}, {9, 9}, "n1:7000", "n1:8000", true};
+  const member caller{node_id{"n2"}, {2, 2}, "n2:7000", "n2:8000", true};
+  const membership grown{{7, 7}, {former, caller}};
+  for (const bool is_still_member : {true, false}) {
+    bootstrap founder{self, {self.peer_address}, {}, {8, 8}, /*listens=*/true};
+    founder.step(caller.peer_address, hello{caller, {}, {grown, true}});
+    founder.end_listening();
+    const auto asked = founder.ready();
+    EXPECT_FALSE(asked.persist);
+    EXPECT_TRUE(std::holds_alternative<hello>(asked.messages.at(0).body));
+    founder.step(caller.peer_address,
+                 hello_refused{{}, "", is_still_member ? grown : membership{{7, 7}, {caller}}});
+    EXPECT_EQ(founder.state() == bootstrap_state::replaced_storage, is_still_member);
+    EXPECT_NE(founder.ready().persist.has_value(), is_still_member);
+  }
+}
+
 TEST(bootstrap, three_nodes_form_when_all_have_met) {
   bootstrap_cluster c(3);
   c.start(1);

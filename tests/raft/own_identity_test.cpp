@@ -44,6 +44,21 @@ struct own_identity_test : testing::Test {
       {node_id{"n1"}, {1, 1}, "n1:7000", "n1:8000", true}, {7, 7}, {"n1:7000", "n2:7000", "n3:7000"}, false};
 };
 
+TEST_F(own_identity_test, a_node_that_is_alone_stops_if_another_cluster_has_a_member_in_its_place) {
+  EXPECT_FALSE(refused("n4:7000", hello_verdict::foreign_cluster, foreign())) << "it has peers of its own";
+  auto alone = members;
+  alone.members.resize(1);
+  set_members(2, alone);
+  auto elsewhere = foreign();
+  elsewhere.members.front().peer_address = "n9:7000";
+  EXPECT_FALSE(refused("n4:7000", hello_verdict::foreign_cluster, elsewhere));
+  EXPECT_EQ(refused("n4:7000", hello_verdict::foreign_cluster, foreign()).value().why, kind::second_cluster);
+
+  own_identity recovered{alone.members.front(), alone.cluster, {"n1:7000"}, /*rebuilt=*/true};
+  recovered.set_members({alone, {}, alone, {}}, 0);
+  EXPECT_FALSE(recovered.refused("n2:7000", {hello_verdict::foreign_cluster, "", foreign()}, false, 0));
+}
+
 TEST_F(own_identity_test, remembers_the_newest_membership_that_names_the_node) {
   set_members(5, members);
   set_members(9, without_n1());

@@ -1,5 +1,7 @@
 #include "actors/raft/replicas/backup_schedule.hpp"
 
+#include "base/checksum.hpp"
+
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -119,11 +121,26 @@ void backup_schedule::fix_order() {
   order_.log_time_offset_ms = ctx_.options.unix_ms() - ctx_.core->log_time_ms();
   order_.disk_full = ctx_.log.disk_full;
   order_.reported = status_.revision;
+  order_.reached = remembered_end();
   order_.doubted_ms = replicas_.quarantine_unix_ms();
   const auto& snapshot = snapshots_.newest();
   if (!leading_->wanted || snapshot.index < leading_->wanted->covers || snapshot.index > order_.last) return;
   order_.snapshot = {snapshot.index, snapshot.term, time_of(snapshot.index, leading_->wanted->unix_ms)};
   leading_->wanted.reset();
+}
+
+set_archive backup_schedule::own_archive(index_t reached) const {
+  return {ctx_.core->members().cluster, crc32c(ctx_.options.backup.target), reached};
+}
+
+index_t backup_schedule::remembered_end() const {
+  const auto& known = ctx_.facts.archive;
+  return known == own_archive(known.reached) ? known.reached : index_t{};
+}
+
+bool backup_schedule::has_to_remember(index_t reached) {
+  if (ctx_.facts.level < levels::remembered_archive || remembered_end()) return false;
+  return !proposer_.is_ready() || proposer_.propose({{}, {}, own_archive(reached)});
 }
 
 void backup_schedule::uploader_reported(const upload_progress& progress) {
@@ -161,7 +178,9 @@ void backup_schedule::uploader_reported(const upload_progress& progress) {
     lead.next_full_ms = ctx_.now_ms + lead.full_pause_ms;
   }
   const bool tries_again = report.awaits_full || (report.wants_snapshot && lead.wanted);
-  if (report.is_current && report.newest->last >= order_.last)
+  if (report.is_current && has_to_remember(report.newest->last)) {
+    if (flushes_.round_is_awaited()) lead.next_round_ms = 0;
+  } else if (report.is_current && report.newest->last >= order_.last)
     flushes_.round_ended(report.newest->revision, {});
   else if (lead.has_failed && !tries_again)
     flushes_.round_ended({}, status_.problem);
@@ -206,6 +225,7 @@ void backup_schedule::send_last_order() {
   if (unix_ms != 0 && ctx_.replica != replica_state::quarantined) {
     order.cluster = ctx_.core->members().cluster;
     order.last = last;
+    order.reached = remembered_end();
     order.log_time_offset_ms = ctx_.options.unix_ms() - ctx_.core->log_time_ms();
   }
   ctx_.out.send(std::move(order));

@@ -8,6 +8,7 @@
 #include "actors/raft/replicas/replica_check.hpp"
 #include "actors/raft/requests/client_reads.hpp"
 #include "actors/raft/resources/snapshot_schedule.hpp"
+#include "actors/raft/serial_proposer.hpp"
 
 #include <optional>
 
@@ -128,6 +129,12 @@ private:
   /// Completes order_ so that it ends at the last applied entry, since only that has a known revision. Adds
   /// the snapshot for a full backup if it is ready.
   void fix_order();
+  set_archive own_archive(index_t reached) const;
+  /// Returns set_archive::reached, or 0 if the cluster remembers no archive of its own at this node's target.
+  index_t remembered_end() const;
+  /// Proposes to remember the archive, unless the cluster does so or cannot. Returns whether such an entry is
+  /// on its way. Flushes wait for it, or the next leader could still begin another archive.
+  bool has_to_remember(index_t reached);
   /// Sends the order that ends the uploader. It covers the applied entries; it names no entry if this node is
   /// quarantined, or knows no time for them. Precondition: stop_ is set.
   void send_last_order();
@@ -140,6 +147,7 @@ private:
   snapshot_schedule& snapshots_;
   const replica_check& replicas_;
   backup_flushes flushes_{ctx_};
+  serial_proposer proposer_{ctx_};
   backup_status status_;
   /// When the leader last reported its status; if this node has no target, when any peer did.
   std::int64_t peer_reported_ms_ = 0;

@@ -2,6 +2,7 @@
 
 #include "actors/raft/requests/refusals.hpp"
 #include "base/utc_text.hpp"
+#include "command/access_advice.hpp"
 #include "storage/state/permissions.hpp"
 
 namespace troupe {
@@ -27,7 +28,10 @@ std::optional<refusal> find_certified(const storage::access_table& table, featur
 
 std::optional<refusal> check_access(const storage::access_table& table, feature_level level, request& r) {
   if (r.from.maybe_for_proxy && !table.on_since()) r.from.token.reset();
+  if (!r.from.token && !r.from.caller && r.from.guard.needs_token && !table.on_since())
+    return refusal_by_guard(serves_only_own_machine);
   if (const auto& shown = r.from.token) {
+    if (r.from.guard.refuses_credentials) return refusal_by_guard(credentials_need_tls);
     const auto* token = table.token(shown->id());
     if (!token || token->hash != *shown) return storage::unauthenticated(shown->id());
     const auto left_ms = token->expires_s * 1000 - r.from.unix_ms;

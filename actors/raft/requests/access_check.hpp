@@ -1,7 +1,7 @@
 #pragma once
 
-// The judgement of a request by one access table: is its token or certificate valid, and may its user ask
-// this? Pure.
+// The judgement of a request by one access table: does its connection's guard let it in, is its token or
+// certificate valid, and may its user ask this? Pure.
 
 #include "command/request.hpp"
 #include "storage/state/access_table.hpp"

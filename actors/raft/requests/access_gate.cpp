@@ -64,12 +64,13 @@ node_progress access_gate::progress_for(const request& r) const {
 /// Unless access control can be turned off, a newer table would not help a request without credentials. The
 /// only token that does not look like one came with the entry that turned it on.
 bool access_gate::newer_table_may_allow(const credentials& from) const {
+  if (from.token && from.guard.refuses_credentials) return false;
   if (ctx_.options.allow_auth_disable && ctx_.has_leader()) return true;
   return from.token ? !from.maybe_for_proxy : !from.certified_name.empty();
 }
 
 bool access_gate::admit(request& r, const answer_sink_actor& caller) {
-  const auto* login = local_.find(r.from);
+  const auto* login = r.from.guard.refuses_credentials ? nullptr : local_.find(r.from);
   const bool own_table_decides = login || (!joins_ && is_stale_backup(ctx_, r));
   auto reason = own_table_decides ? std::nullopt : why_not_yet(r, progress_for(r));
   if (!reason || rule_for(*reason).is_judged) {

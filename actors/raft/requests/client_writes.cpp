@@ -97,7 +97,7 @@ std::optional<refusal> why_access_stays_on(const raft_options& options, std::str
   if (!options.allow_auth_disable)
     return not_possible("access control stays on, unless allow_auth_disable in [etcd] is true");
   if (options.initial_token)
-    return not_possible("access control stays on while this node runs with --initial-admin-token-file");
+    return not_possible("access control stays on while this node runs with " + options.initial_token->source);
   return std::nullopt;
 }
 

@@ -25,7 +25,8 @@ rpc_status status_of(const refusal& why, const credentials& from) {
     // Not that error, at which Go's client tries its watch again without end.
     if (!from.certified_name.empty()) return {rpc_code::unauthenticated, why.detail};
     return errors::no_user;
-  case refusal_kind::forbidden: return errors::denied;
+  case refusal_kind::forbidden:
+    return why.blames_connection ? rpc_status{rpc_code::permission_denied, why.detail} : errors::denied;
   case refusal_kind::not_possible:
   case refusal_kind::not_ready: break;
   }

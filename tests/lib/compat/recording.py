@@ -9,6 +9,7 @@ each node, and its setup.json has their ports.
 
 import contextlib
 import json
+import re
 import pathlib
 import subprocess
 import tarfile
@@ -20,6 +21,7 @@ from support.programs import program
 from .answers import differences, send
 
 RELEASES = pathlib.Path(__file__).resolve().parent / "releases"
+RECORDED_BEGIN = 1 << 40  # The recorded releases began a restored cluster there, and later ones begin at the time.
 OPENINGS = ("data-directory", "backup-as-new-cluster", "backup-into-running-cluster")
 
 # Answers that were wrong: request line -> (words of its entry in CHANGELOG.md, the right answer).
@@ -104,8 +106,15 @@ def started(release, opening, folder, build=None):
 
 
 def asking(node, tokens):
-    """A function that sends a request to the node."""
-    return lambda request: send(node.http_port, request, tokens)
+    """A function that sends a request to the node. A restored node's revisions count from RECORDED_BEGIN."""
+    record = node.data_dir / "recoveries.log"
+    begin = int(re.findall(r"begins_at=(\d+)", record.read_text())[-1]) if record.exists() else RECORDED_BEGIN
+
+    def as_recorded(number):
+        offset = int(number[0]) - begin
+        return str(RECORDED_BEGIN + offset) if 0 <= offset < 1000 else number[0]
+
+    return lambda request: json.loads(re.sub(r"\d{13,}", as_recorded, json.dumps(send(node.http_port, request, tokens))))
 
 
 @contextlib.contextmanager

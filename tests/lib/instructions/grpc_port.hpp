@@ -41,6 +41,7 @@ private:
   }
   void wake() override {}
   std::string address() const override { return "127.0.0.1"; }
+  connection_guard client_guard() const override { return {}; }
   const blob& certified_name() const override { return name_; }
 
   blob name_;

@@ -3,8 +3,8 @@
   storage    23 checks through two API servers, one without its cache: conflicts, pages, watches, progress, leases,
              compaction, controllers, and a kill of troupe's leader
   secure     the same with TLS and users by certificate; other certificates are refused
-  search     objects can be searched. With the settings of docs/guides/kubernetes.md a Secret reaches no index or
-             embedding endpoint, while a copy under an indexed prefix does
+  search     objects can be searched. A Secret reaches no index or embedding endpoint, while a copy under another
+             prefix does
   kubeadm    its preflight check accepts troupe as an external etcd, with TLS and a client certificate. As a control,
              it fails with a certificate of another CA (needs root)
   manifests  deploy/kubernetes passes strict validation and the "restricted" Pod Security Standard. Its Pods, run in
@@ -77,7 +77,7 @@ def secure(directory: Path, folder: Path) -> Tally:
 
 def search(directory: Path, folder: Path) -> Tally:
     with Endpoint() as endpoint:
-        settings = {**search_checks.documented_settings(), **endpoint.settings()}
+        settings = endpoint.settings()
         with Cluster(folder / "troupe", settings=settings, etcd=True) as cluster:
             with ControlPlane(directory, folder / "kubernetes", start_plain(cluster)) as plane:
                 return carry_out(search_checks.CHECKS, search_checks.Run(cluster, plane, endpoint), 1)

@@ -1,26 +1,17 @@
-"""What Kubernetes stores can be searched, and Secrets cannot, with the settings of docs/guides/kubernetes.md."""
+"""What Kubernetes stores can be searched, and Secrets cannot."""
 
 import base64
 import json
-import re
-import tomllib
 from urllib.parse import quote, urlencode
 
 from support.cluster import Cluster
 from support.embedding_endpoint import Endpoint
-from support.programs import CHECKOUT
 
-from .checking import PLAYS, PLAYS_DEFINITION, Checks, Json, config_map, expect, play, until
+from .checking import PLAYS, PLAYS_DEFINITION, Checks, config_map, expect, play, until
 from .control_plane import ControlPlane
 
 SECRET = "/registry/secrets/default/login"
 PASSWORD = "swordfish"
-
-
-def documented_settings() -> Json:
-    page = (CHECKOUT / "docs/guides/kubernetes.md").read_text(encoding="utf-8")
-    table = re.search(r"^\[search\]\n.*?(?=^```)", page, re.MULTILINE | re.DOTALL)[0]
-    return tomllib.loads(table.replace("example.com", "check.example"))
 
 
 class Run:
@@ -90,7 +81,7 @@ def secrets_reach_no_index_and_no_embedding_endpoint(run: Run) -> None:
 
 
 @CHECKS.add
-def as_a_control_a_copy_under_an_indexed_prefix_reaches_both(run: Run) -> None:
+def as_a_control_a_copy_under_another_prefix_reaches_both(run: Run) -> None:
     node, copy = run.cluster.nodes[0], "/registry/check.example/copy"
     stored = node.request("GET", "/v1/kv/" + quote(SECRET, safe=""))
     written = node.request("PUT", "/v1/kv/" + quote(copy, safe=""), stored.body,

@@ -21,6 +21,8 @@ STORAGE = {
     "snapshot_keep_entries": 1000, "reserve_bytes": "8MiB",
 }
 LIMITS = {"request_timeout": "3s"}
+# The clients are on another machine, and speak without TLS. Earlier releases ignore these variables.
+REMOTE_CLIENTS = {"TROUPE_TRUSTED_NETWORK": "true", "TROUPE_ALLOW_PLAINTEXT_CREDENTIALS": "true"}
 
 
 def dies_with_us(arguments):
@@ -62,7 +64,7 @@ class Node(Server):
 
     def start(self, join=False):
         command = [*node_command(self.program, self.cluster.config_path, self.id), *(["--join"] if join else [])]
-        self.launch(dies_with_us([*self.cluster.network.entering(self.id), *command]), self._environment)
+        self.launch(dies_with_us([*self.cluster.network.entering(self.id), *command]), REMOTE_CLIENTS | self._environment)
         self.stopped = False
 
     def terminate(self, timeout=15.0):

@@ -195,6 +195,11 @@ def containers(packages):
         call(["curl", "--silent", "--fail", "--retry", "20", "--retry-delay", "1", "--retry-all-errors", f"http://{services.address('alone')}:8000/readyz"],
              "the image without arguments")
         assert services.healthy("alone")
+        token = services.execute("alone", "cat", "/var/lib/troupe/node/admin.token").stdout.strip()
+        put = ["curl", "--silent", "--request", "PUT", "--data", "v", f"http://{services.address('alone')}:8000/v1/kv/k"]
+        assert "unauthenticated" in call(put, "a put without the token")
+        call([*put, "--fail", "--header", f"Authorization: Bearer {token}"], "a put with the token")
+        assert services.execute("alone", "troupe", "get", "k").stdout == "v"
         piped = services.execute("n1", "sh", "-c", "troupe backup - | troupe backups verify -")
         assert piped.returncode == 0, piped
         status = services.execute("n1", "troupe", "status")

@@ -94,7 +94,7 @@ void bootstrap::step(const std::string& from, const handshake_message& m) {
 
 void bootstrap::receive_unlisted(const std::string& from, const handshake_message& m) {
   if (const auto* greeting = std::get_if<hello>(&m)) {
-    if (greeting->record.formed && !durable_.accepted) {
+    if (greeting->record.formed && !durable_.accepted && !is_read_replica(greeting->self.storage)) {
       callers_.insert(from);
       return greet(from);
     }

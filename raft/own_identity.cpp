@@ -32,8 +32,12 @@ std::optional<stop_reason> own_identity::refused(const std::string& address, con
     return std::nullopt;
   }
   // It has started without its folder, and has founded a cluster before a former peer could call.
+  // A read replica does not count, because it outlives voters that are restored from a backup.
+  const bool is_from_replica = std::ranges::any_of(r.members->members, [&](const member& one) {
+    return one.peer_address == address && is_read_replica(one.storage);
+  });
   if (const auto* former = r.members->find(self_.id);
-      is_alone_ && !rebuilt_ && former && former->peer_address == self_.peer_address)
+      is_alone_ && !rebuilt_ && !is_from_replica && former && former->peer_address == self_.peer_address)
     return stop_reason{kind::second_cluster, {}, *r.members};
   // A single node can have the wrong folder. When most listed nodes agree on another cluster, this node has
   // it, even if it reaches its own cluster elsewhere: the cluster file says that it belongs to the other one.

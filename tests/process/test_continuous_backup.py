@@ -353,7 +353,7 @@ def test_a_flush_at_any_node_uploads_now_or_says_why_not(make_cluster, target):
         assert cli.ok("backups", "flush") == b"the archive reaches revision %d\n" % revision
         assert spans(cli, target)[-1]["to_revision"] == revision
     target.rename(target.with_name("lost"))
-    cli.ok("backups", "flush")
+    cli.ok("backups", "flush", "--new-archive")
     assert spans(cli, target)[-1]["to_revision"] == revision
     target.rename(target.with_name("moved"))
     target.touch()

@@ -27,7 +27,8 @@ SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("TEST_SEEDS", 1)))
 
 
 def put(node, key, dice):
-    value = {"key": key, "noise": dice.randbytes(2_500).hex()}
+    # The table with `k7` is larger than the others together, so that the node does not join them.
+    value = {"key": key, "noise": dice.randbytes(50_000 if key == "k7" else 2_500).hex()}
     assert node.request("PUT", f"/v1/kv/{key}", json.dumps(value), JSON).status in (200, 201)
     return value
 

@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 26;
+inline constexpr feature_level feature_level_newest = 27;
 /// The level of release 0.6.0. A C++ client and a node work together if both know it, whatever level is in
 /// force in the cluster.
 inline constexpr feature_level client_level_oldest = 24;
@@ -84,6 +84,7 @@ inline constexpr feature_level whole_embeddings = 25;
 inline constexpr feature_level search_defaults = 25; ///< A client can turn them off.
 /// And a first administrator whose token does not expire.
 inline constexpr feature_level remembered_archive = 26;
+inline constexpr feature_level definition_tags = 27; ///< conditional changes of users, roles and collections
 
 } // namespace levels
 

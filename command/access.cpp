@@ -236,6 +236,30 @@ result<void> validate(const access_change& change) {
   return std::visit([](auto& what) { return check_change(what); }, change.what);
 }
 
+definition_tag tag_of(const access_role& role) {
+  fingerprint print;
+  add_to_tag(print, role.read);
+  add_to_tag(print, role.write);
+  for (const auto* ranges : {&role.read_ranges, &role.write_ranges}) {
+    print.number(ranges->size());
+    for (const auto& one : *ranges)
+      add_to_tag(print, std::array<std::string_view, 2>{one.start, one.end});
+  }
+  for (const auto one : role.cluster)
+    print.number(static_cast<std::uint64_t>(one));
+  return tag_from(print);
+}
+
+definition_tag tag_of(const std::vector<std::string>& roles, const std::optional<password_hash>& password) {
+  fingerprint print;
+  add_to_tag(print, roles);
+  // Each password has a random salt of its own.
+  if (password)
+    for (const auto byte : password->salt)
+      print.number(byte);
+  return tag_from(print);
+}
+
 std::string describe(const access_change& change) {
   return std::visit([](auto& what) { return change_text(what); }, change.what);
 }

@@ -8,6 +8,7 @@
 #include "base/connection_guard.hpp"
 #include "base/ids.hpp"
 #include "base/result.hpp"
+#include "command/definition_tag.hpp"
 #include "command/key_ranges.hpp"
 
 #include <array>
@@ -198,6 +199,8 @@ struct access_change {
   std::variant<access_role, remove_role, put_user, remove_user, add_token, remove_token, reset_administrator,
                initial_administrator, edit_user, edit_role, switch_access>
       what;
+  /// The user or role must have this tag. Only for the first four kinds of change.
+  std::optional<definition_tag> if_tag = {};
 
   friend bool operator==(const access_change&, const access_change&) = default;
 };
@@ -209,6 +212,9 @@ result<void> validate_name(std::string_view name, std::string_view of);
 result<void> validate_user_or_role(std::string_view name, std::string_view of);
 /// Checks names, times and the limits of command/limits.hpp; errc::invalid_argument.
 result<void> validate(const access_change& change);
+definition_tag tag_of(const access_role& role);
+/// The tag of a user. It changes with the password, and tells nothing about that.
+definition_tag tag_of(const std::vector<std::string>& roles, const std::optional<password_hash>& password);
 /// For the audit log: one line, without secrets.
 std::string describe(const access_change& change);
 
@@ -227,6 +233,7 @@ struct user_status {
   std::vector<std::string> roles;
   bool has_password = false;
   std::optional<password_hash> password = {}; ///< for the node's own check of a login. Never encoded
+  definition_tag tag = tag_of_absent;         ///< Never encoded
 
   friend bool operator==(const user_status&, const user_status&) = default;
 };

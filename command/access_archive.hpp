@@ -102,8 +102,9 @@ void serialize(Archive& ar, switch_access& v, unsigned level) {
   if (level >= levels::certificate_names) ar& v.certified_user;
 }
 template <class Archive>
-void serialize(Archive& ar, access_change& v, unsigned) {
+void serialize(Archive& ar, access_change& v, unsigned level) {
   ar& v.what;
+  if (level >= levels::definition_tags) ar& v.if_tag;
   if constexpr (Archive::is_loading::value)
     if (auto valid = validate(v); !valid) throw archive_error(valid.error().detail);
 }

@@ -176,6 +176,29 @@ void fill_kept_settings(collection_change& change, const collection_settings* pr
     if ((kept & setting_named(one.name)) != 0) one.copy(*present, *change.settings);
 }
 
+definition_tag tag_of(const collection_settings& settings) {
+  const auto& s = settings;
+  fingerprint print;
+  const auto tie_break = s.tie_break ? tie_break_text(*s.tie_break) : "";
+  add_to_tag(print, std::array<std::string_view, 4>{s.prefix, s.language, tie_break, s.collation});
+  for (const auto* list : {&s.fields, &s.embedded_fields, &s.synonyms, &s.geo, &s.html, &s.infix, &s.boosts})
+    add_to_tag(print, *list);
+  for (const bool flag : {s.index, s.embed, s.html_text, s.model.has_value()})
+    print.number(flag ? 1 : 0);
+  if (s.model) {
+    print.bytes(s.model->alias);
+    print.number(s.model->dimension);
+    print.number(static_cast<std::uint64_t>(s.model->metric));
+  }
+  for (const auto& rule : s.rules) {
+    print.bytes(rule.query);
+    print.number(rule.contains ? 1 : 0);
+    add_to_tag(print, rule.pin);
+    add_to_tag(print, rule.hide);
+  }
+  return tag_from(print);
+}
+
 bool needs_level_16(const collection_settings& s) {
   return !(s.geo.empty() && s.html.empty() && s.infix.empty() && s.boosts.empty() && s.rules.empty() &&
            s.collation.empty());

@@ -4,6 +4,7 @@
 // of feature level 11.
 
 #include "base/result.hpp"
+#include "command/definition_tag.hpp"
 #include "command/embedding.hpp"
 #include "command/search.hpp"
 
@@ -72,12 +73,14 @@ struct collection_change {
   setting_set kept = 0;
   /// Confirms that keys which leave the collection may reach an index or a model that it kept them from.
   bool expose_keys = false;
+  std::optional<definition_tag> if_tag = {}; ///< The collection must have it. Part of feature level 27.
 
   friend bool operator==(const collection_change&, const collection_change&) = default;
 };
 
 /// Checks names, the language and the limits of command/limits.hpp; errc::invalid_argument.
 result<void> validate(const collection_change& change);
+definition_tag tag_of(const collection_settings& settings);
 bool needs_level_16(const collection_settings& settings);
 /// Replaces the settings that the change keeps by those of `present`, unless that is null, and clears `kept`.
 void fill_kept_settings(collection_change& change, const collection_settings* present);
@@ -125,6 +128,8 @@ struct collection_status {
   std::vector<std::string> warnings = {}; ///< of settings that do not work as they were meant to
   model_id model = {}; ///< what an embedding by its named model has to name. Part of feature level 22
   std::optional<typed_fields> filter_fields = {};
+  /// Never encoded. It is tag_of_absent if a part of the settings is withheld.
+  definition_tag tag = tag_of_absent;
 
   /// From 0 to 1; 1 only if ready.
   double progress() const;

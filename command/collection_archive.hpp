@@ -77,6 +77,7 @@ void serialize(Archive& ar, collection_change& v, unsigned level) {
     ar& v.kept;
     ar& v.expose_keys;
   }
+  if (level >= levels::definition_tags) ar& v.if_tag;
   if constexpr (Archive::is_loading::value)
     if (auto valid = validate(v); !valid) throw archive_error(valid.error().detail);
 }

@@ -60,6 +60,11 @@ public:
   /// That of the keys outside of collections.
   index_t others_embedded_since() const { return others_since_; }
 
+  /// Whether the collection has the tag that the change requires, if it requires one.
+  bool has_tag_for(const collection_change& change) const {
+    const auto* row = named(change.name);
+    return !change.if_tag || tag_holds(change.if_tag, row != nullptr ? tag_of(row->settings) : tag_of_absent);
+  }
   /// Fills in the settings that a change keeps, and judges it: the code of the result is `applied`,
   /// `settings_conflict` or `exposes_keys`. It does not matter whether the collection has keys, since a
   /// program may write one at any time.

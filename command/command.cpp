@@ -60,10 +60,12 @@ struct format_of_body {
     return command_format_version_end;
   }
   format_version operator()(const access_change& change) const {
+    if (change.if_tag) return command_format_version_tags;
     const bool is_new = std::visit([](const auto& what) { return needs_level_18(what); }, change.what);
     return is_new ? command_format_version_level_18 : (*this)(change.what);
   }
   format_version operator()(const collection_change& change) const {
+    if (change.if_tag) return command_format_version_tags;
     if (change.kept != 0 || change.expose_keys) return command_format_version_level_25;
     if (change.drop_vectors || (change.settings && change.settings->model))
       return command_format_version_models;

@@ -42,6 +42,10 @@ void note_warnings(filter_progress& progress, const std::vector<std::string>& te
       all.push_back(all.size() < filter_progress::warnings_max ? text : "further warnings are left out");
 }
 
+bool is_too_new(const filter_change& change, const search_hit& hit) {
+  return change.selected.until && hit.mod_revision > *change.selected.until;
+}
+
 /// Cuts the page where the batch is full. In a dry run, it warns of a patch that would be refused.
 transaction batch_of_page(const filter_change& change, search_result& page) {
   transaction out;
@@ -49,6 +53,7 @@ transaction batch_of_page(const filter_change& change, search_result& page) {
   const bool needs_objects = change.patch || change.selected.strict;
   for (std::size_t i = 0; i < page.hits.size(); ++i) {
     const auto& hit = page.hits[i];
+    if (is_too_new(change, hit)) continue;
     if (needs_objects && !(hit.type == media_type::json && begins_json_object(hit.value.view()))) continue;
     bytes += bytes_in_batch(change, hit.key);
     if (bytes > change.batch_bytes_max && i > 0) {
@@ -110,7 +115,10 @@ bool filter_change::step(const lister& list, const writer& write) {
     }
     batch_keys = std::min(2 * batch_keys, batch_keys_max);
     progress.matched += page->hits.size();
-    progress.skipped += page->hits.size() - keys;
+    const auto too_new = static_cast<std::uint64_t>(
+        std::ranges::count_if(page->hits, [this](const search_hit& hit) { return is_too_new(*this, hit); }));
+    progress.conflicts += too_new;
+    progress.skipped += page->hits.size() - keys - too_new;
     progress.done = page->cursor.empty();
     progress.next_key = std::move(page->cursor);
     return true;

@@ -18,6 +18,8 @@ struct filter_selection {
   bool dry_run = false; ///< only count
   /// This refuses a filter that matches words, and skips the values that are no JSON objects.
   bool strict = true;
+  /// Values that were written after it count as conflicts. None: there is no such bound.
+  std::optional<revision_t> until = {};
 };
 
 struct filter_progress {

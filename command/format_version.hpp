@@ -37,7 +37,8 @@ inline constexpr format_version command_format_version_html_text = 18;
 inline constexpr format_version command_format_version_models = 19;   ///< of collections
 inline constexpr format_version command_format_version_level_25 = 20; ///< what feature level 25 adds
 inline constexpr format_version command_format_version_level_26 = 21; ///< what feature level 26 adds
-inline constexpr format_version command_format_version_newest = command_format_version_level_26;
+inline constexpr format_version command_format_version_tags = 22;     ///< a change with a definition_tag
+inline constexpr format_version command_format_version_newest = command_format_version_tags;
 
 /// The feature level that brought a version; above feature_level_newest for one of a later build.
 constexpr feature_level level_of_format(format_version version) {
@@ -59,6 +60,7 @@ constexpr feature_level level_of_format(format_version version) {
   case command_format_version_models: return levels::collection_models;
   case command_format_version_level_25: return levels::lossless_writes;
   case command_format_version_level_26: return levels::remembered_archive;
+  case command_format_version_tags: return levels::definition_tags;
   default:
     return version <= command_format_version_level ? feature_level_first
                                                    : std::numeric_limits<feature_level>::max();

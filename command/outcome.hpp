@@ -63,6 +63,8 @@ enum class outcome : std::uint8_t {
   patch_misfits,     ///< a patch would replace the value, or add a stray member
   exposes_keys,      ///< a change of a collection would have its former keys indexed or embedded
   settings_conflict, ///< the named settings of a collection do not fit those that it keeps
+  // From feature level 27 on; likewise.
+  tag_differs, ///< a user, role or collection lacks the definition_tag that the change requires
 };
 
 struct refusal_explanation {
@@ -125,6 +127,8 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
              "was applied. Confirm that with expose_keys=true or --expose-keys"}};
   case outcome::settings_conflict:
     return {{kind::invalid, "this does not fit the collection's other settings; nothing was applied"}};
+  case outcome::tag_differs:
+    return {{kind::conflict, "it was changed, created or removed since it was read; nothing was applied"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:

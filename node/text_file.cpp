@@ -11,7 +11,7 @@ result<std::string> read_text_file(const std::string& path) {
   auto bytes = config::read_file(path);
   if (!bytes) return bytes;
   auto text = files::text_reader::open(files::byte_source::of_bytes(std::move(*bytes), path),
-                                       {.encoding_advice = "save it as UTF-8"});
+                                       {.has_encoding_option = false});
   if (!text) return text.error();
   return text->read_all(config::file_bytes_max);
 }

@@ -247,7 +247,9 @@ void raft_driver::handle(const tick& t) {
     ctx_.denials.time_passed(now_ms);
     if (ctx_.core) stall_.time_entries();
   }
-  if (now_ms >= next_maintenance_ms_) {
+  // The metrics of a node that has just started must not lag behind its readiness.
+  const bool has_first_leader = ctx_.has_leader() && !std::exchange(has_known_leader_, true);
+  if (now_ms >= next_maintenance_ms_ || has_first_leader) {
     next_maintenance_ms_ = now_ms + maintenance_period_ms;
     ctx_.memory.measure();
     const auto now = status();

@@ -127,6 +127,7 @@ private:
   commit_timer commits_;
   std::int64_t next_sweep_ms_ = 0;
   std::int64_t next_maintenance_ms_ = 0;
+  bool has_known_leader_ = false;
 };
 
 } // namespace troupe

@@ -99,7 +99,7 @@ result<files::text_reader> open_secret_file(const std::string& path) {
   auto bytes = files::byte_source::open(path);
   if (!bytes) return bytes.error();
   if (bytes->size() > credentials_file_bytes_max) return bytes->too_large(credentials_file_bytes_max);
-  return files::text_reader::open(std::move(*bytes), {.encoding_advice = "save it as UTF-8"});
+  return files::text_reader::open(std::move(*bytes), {.has_encoding_option = false});
 }
 
 bool s3_credentials::fit_into_headers() const {

@@ -12,6 +12,7 @@
 #include "client/cli/text_input.hpp"
 #include "client/cli/vector_check.hpp"
 #include "config/limit_settings.hpp"
+#include "formats/import/overwrite_check.hpp"
 #include "formats/import/summary.hpp"
 #include "formats/import/target.hpp"
 
@@ -30,6 +31,7 @@ struct import_arguments : load_arguments {
   std::vector<std::string> types;
   std::vector<std::string> points;
   bool sync = false;
+  bool merge = false;
   std::optional<std::uint64_t> max_deletes;
   bool dry_run = false;
   etcd_flags etcd;
@@ -45,7 +47,7 @@ failure bad_input(const error& why) {
 }
 
 struct dump_lines {
-  std::optional<vector_check> vectors; ///< none in a dry run that needs no cluster
+  std::optional<vector_check> vectors; ///< none in a dry run that reaches no cluster
   std::uint64_t superseded_vectors = 0;
 
   troupe::result<std::vector<operation>> parse(std::string_view text) {
@@ -64,6 +66,8 @@ result<importer::options> reading_options(const import_arguments& o, dump_lines&
   auto reading = o.reading;
   reading.prefix = o.prefix;
   reading.encoding = o.encoding;
+  if (o.replace || o.sync) reading.existing = importer::existing_records::replace;
+  if (o.merge) reading.existing = importer::existing_records::merge;
   if (o.format) {
     const auto form = importer::parse_format(*o.format);
     if (!form) return bad_input(form.error());
@@ -90,19 +94,37 @@ result<importer::options> reading_options(const import_arguments& o, dump_lines&
   return reading;
 }
 
-/// A sync through a client, whose failures keep their kinds.
-class client_sync : public importer::prefix_sync {
+/// What an import knows about the cluster's keys. A failure of the client keeps its kind.
+class stored_keys {
 public:
-  client_sync(client& to, const importer::options& reading, std::optional<std::uint64_t> max_deletes)
-      : prefix_sync({[this, &to](const range_query& range) { return noted(to.scan(range)); },
-                     [this, &to](transaction deletions) { return noted(to.transact(std::move(deletions))); },
-                     [this, &to] { return noted(collections_of(to)); }},
-                    reading, max_deletes) {}
-  client_sync(client_sync&&) = delete;
+  std::optional<importer::prefix_sync> sync;
+  std::optional<importer::overwrite_check> overwrites; ///< none in a dry run that reaches no cluster
 
+  stored_keys() = default;
+  stored_keys(stored_keys&&) = delete;
+
+  /// Before the file is opened. `to` and `reading` have to live as long.
+  result<void> begin(const import_arguments& o, client& to, importer::options& reading) {
+    const importer::sync_store store{
+        [this, &to](const range_query& range) { return noted(to.scan(range)); },
+        [this, &to](transaction deletions) { return noted(to.transact(std::move(deletions))); },
+        [this, &to] { return noted(collections_of(to)); }};
+    if (o.sync)
+      if (auto begun = outcome_of(sync.emplace(store, reading, o.max_deletes).begin()); !begun) return begun;
+    const auto own = to.access({true});
+    if (!own) return own.error();
+    const auto rights = importer::rights_in(*own);
+    if (sync) {
+      if (const auto may = check_sync_rights(rights, o.prefix); !may)
+        return failure{failure_kind::forbidden, may.error().detail};
+      reading.each_stored = std::bind_front(&importer::prefix_sync::each_stored, &*sync);
+    }
+    return outcome_of(overwrites.emplace(store.scan, rights, reading).begin());
+  }
+
+  failure failure_of(const error& why) const { return failure_.value_or(bad_input(why)); }
   result<void> outcome_of(const troupe::result<void>& step) const {
-    if (step) return {};
-    return failure_.value_or(bad_input(step.error()));
+    return step ? result<void>{} : failure_of(step.error());
   }
 
 private:
@@ -115,13 +137,11 @@ private:
   std::optional<failure> failure_;
 };
 
-result<void> begin_sync(client& to, const std::string& prefix, client_sync& sync) {
-  if (auto begun = sync.outcome_of(sync.begin()); !begun) return begun;
-  const auto own = to.access({true});
-  if (!own) return own.error();
-  if (const auto may = check_sync_rights(importer::rights_in(*own), prefix); !may)
-    return failure{failure_kind::forbidden, may.error().detail};
-  return {};
+/// A dry run needs no cluster, so it does not wait long for one.
+bool dry_run_reaches_cluster(const import_arguments& o) {
+  auto options = o.client;
+  options.timeout = std::min<std::chrono::milliseconds>(options.timeout, std::chrono::seconds{1});
+  return client{o.endpoints, options}.access({true}).has_value();
 }
 
 /// Runs one pass over the input with its progress line.
@@ -132,23 +152,26 @@ auto with_progress(const cli_options& o, const char* what, const Pass& pass) {
 }
 
 result<importer::checked_input> check_input(const import_arguments& o, importer::source& from,
-                                            client_sync* sync) {
+                                            stored_keys& stored) {
   using sink = const importer::progress_sink&;
   const auto analysed = with_progress(o, "reading", [&](sink shown) { return from.analyse(shown); });
-  if (!analysed && sync) return sync->outcome_of(from.named(analysed.error())).error();
-  if (!analysed) return bad_input(from.named(analysed.error()));
-  const auto each = [sync, &from](const importer::item& item) -> troupe::result<void> {
+  if (!analysed) return stored.failure_of(from.named(analysed.error()));
+  auto& sync = stored.sync;
+  const auto each = [&](const importer::item& item) -> troupe::result<void> {
     if (sync) sync->add(item, from.about());
-    return {};
+    return stored.overwrites ? stored.overwrites->add(item, from.about()) : troupe::result<void>{};
   };
   const bool preview = o.dry_run || (sync && !from.about().key_field);
   auto checked = with_progress(o, "checking",
                                [&](sink shown) { return importer::check_items(from, shown, each, preview); });
   if (!checked) return bad_input(from.named(checked.error()));
+  if (stored.overwrites)
+    if (const auto harmless = stored.overwrites->finish(from.about(), checked->unique_fields); !harmless)
+      return stored.failure_of(from.named(harmless.error()));
   if (sync) {
     if (const auto fit = sync->accept(from.about(), *checked); !fit)
       return bad_input(from.named(fit.error()));
-    if (const auto planned = sync->outcome_of(sync->plan(from.about())); !planned) return planned.error();
+    if (const auto planned = sync->plan(from.about()); !planned) return stored.failure_of(planned.error());
   }
   return *std::move(checked);
 }
@@ -179,7 +202,7 @@ bool is_within_default_limits(const importer::item& item) {
 }
 
 load_summary summary_of_import(const import_arguments& o, const importer::source& from,
-                               const importer::checked_input& checked, const client_sync* sync) {
+                               const importer::checked_input& checked, const importer::prefix_sync* sync) {
   return {summary_text(from.about(), o.prefix) + suggestions_text(checked) +
               (o.dry_run ? preview_text(checked) : "") + (sync ? sync_text(sync->counts(), o.dry_run) : ""),
           [&, sync](net::json_writer& out) {
@@ -192,7 +215,7 @@ load_summary summary_of_import(const import_arguments& o, const importer::source
 
 /// Needs a cluster only for sizes that the default limits refuse.
 exit_code show_dry_run(const import_arguments& o, const importer::source& from,
-                       const importer::checked_input& checked, const client_sync* sync) {
+                       const importer::checked_input& checked, const importer::prefix_sync* sync) {
   for (const auto& item : checked.largest) {
     if (is_within_default_limits(item)) continue;
     client to{o.endpoints, o.client};
@@ -224,8 +247,9 @@ result<void> prepare_import_collection(const import_arguments& o, client& to,
   return {};
 }
 
-result<void> write_items(const import_arguments& o, importer::source& from, bulk_loader& loader,
-                         client_sync* sync) {
+result<void> write_items(const import_arguments& o, const importer::options& reading, importer::source& from,
+                         bulk_loader& loader, stored_keys& stored) {
+  auto& sync = stored.sync;
   progress line{o, "writing", progress::unit::bytes};
   std::uint64_t first = 0; // lines of the items that wait in the loader
   std::uint64_t last = 0;
@@ -242,13 +266,13 @@ result<void> write_items(const import_arguments& o, importer::source& from, bulk
     const auto wanted = sync ? sync->must_write(item) : troupe::result<bool>{true};
     if (!wanted) return bad_input(from.named(wanted.error()));
     if (!*wanted) continue;
-    importer::choose_vector(item.operations, o.reading.vector);
+    importer::apply_write_options(item.operations, reading.vector, reading.existing);
     if (auto added = loader.add(std::move(item.operations)); !added) return in_lines(added.error());
     last = item.where.line;
     if (loader.waiting() == 1) first = last;
   }
   if (auto done = loader.flush(); !done) return in_lines(done.error());
-  return sync ? sync->outcome_of(sync->delete_absent()) : result<void>{};
+  return sync ? stored.outcome_of(sync->delete_absent()) : result<void>{};
 }
 
 exit_code import_file(import_arguments o) {
@@ -261,22 +285,24 @@ exit_code import_file(import_arguments o) {
   }
   std::optional<client> cluster;
   dump_lines lines;
-  if (!o.dry_run || o.sync)
+  if (!o.dry_run || o.sync || dry_run_reaches_cluster(o))
     lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)), o.prefix);
   auto reading = reading_options(o, lines);
   if (!reading) return say(o, reading.error());
-  const auto sync = o.sync ? std::make_unique<client_sync>(*cluster, *reading, o.max_deletes) : nullptr;
-  if (sync)
-    if (const auto begun = begin_sync(*cluster, o.prefix, *sync); !begun) return say(o, begun.error());
-  if (sync) reading->each_stored = std::bind_front(&client_sync::each_stored, sync.get());
+  stored_keys stored;
+  if (cluster)
+    if (const auto begun = stored.begin(o, *cluster, *reading); !begun) return say(o, begun.error());
+  const auto* sync = stored.sync ? &*stored.sync : nullptr;
   const auto opened = importer::open_source(o.file, *reading);
   if (!opened) return say(o, bad_input(opened.error()));
   auto& from = **opened;
-  const auto checked = check_input(o, from, sync.get());
+  const auto checked = check_input(o, from, stored);
   if (!checked) return say(o, checked.error());
   report_findings(o, from, checked->items);
   report_superseded_vectors(o, lines.superseded_vectors);
-  if (o.dry_run) return show_dry_run(o, from, *checked, sync.get());
+  if (!cluster && from.about().record_count > 0)
+    report(o, "note", "no cluster has answered, so the file is not compared with stored records");
+  if (o.dry_run) return show_dry_run(o, from, *checked, sync);
 
   auto& to = *cluster;
   if (!sync || sync->counts().unchanged < checked->items)
@@ -285,23 +311,20 @@ exit_code import_file(import_arguments o) {
   if (const auto points = point_fields(from.about()); creates_collection || !points.empty())
     if (const auto made = prepare_import_collection(o, to, points); !made) return say(o, made.error());
   auto loader = make_loader(to, false);
-  const auto done = write_items(o, from, loader, sync.get());
+  const auto done = write_items(o, *reading, from, loader, stored);
   for (const auto& warning : loader.warnings())
     report(o, "warning", warning);
-  warn(o, replacement_warnings(from.about(), loader.replaced()));
   if (!done)
     return loading_stopped(o, loader, done.error(), "The command may be repeated with the same input",
                            sync ? sync->deleted_so_far() : 0);
   // Nothing was detected that the user of a dump does not know.
   if (from.about().form == importer::format::dump && o.prefix.empty()) return show_written(o, loader);
-  return show_written(o, loader, summary_of_import(o, from, *checked, sync.get()));
+  return show_written(o, loader, summary_of_import(o, from, *checked, sync));
 }
 
 exit_code run_import(const import_arguments& o) {
   if (!o.etcd.reading.connection.endpoint.empty()) return run_import_etcd(o, o.etcd, o.dry_run);
-  if (o.source.empty())
-    return o.replace ? say(o, {failure_kind::invalid, "--replace requires --from or --etcd"})
-                     : import_file(o);
+  if (o.source.empty()) return import_file(o);
   const auto token = o.source_token_file.empty() ? std::string{} : read_token(o.source_token_file);
   if (!token) return say(o, token.error());
   backup_arguments from{{split_at_commas(o.source), o.client, o.json_output}};
@@ -342,6 +365,8 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_argument
               "--drop-vector", [&] { reading.vector = importer::former_vector::drop; },
               "changed values lose those vectors")
           ->excludes("--keep-vector"),
+      command.add_flag("--merge", o.merge, "update only the fields that FILE has, and keep the others")
+          ->excludes("--sync", "--row-numbers", "--drop-vector"),
       command.add_flag("--dry-run", o.dry_run,
                        "write nothing: check the input, and show its format and first records"),
       command
@@ -422,7 +447,8 @@ void add_import_command(CLI::App& app, cli_actions& actions) {
   auto* etcd = add_etcd_options(*command, o.etcd)->excludes(file)->excludes(from)->excludes("--encoding");
   for (auto* option : of_files)
     if (option->get_name() != "--dry-run") etcd->excludes(option);
-  command->add_flag("--replace", o.replace, "with --from or --etcd: overwrite keys that exist");
+  command->add_flag("--replace", o.replace, "overwrite keys that exist, whatever they lose")
+      ->excludes("--merge");
   command->add_flag("--expose-keys", o.expose_keys, "load the keys of a cluster with users into an open one")
       ->needs(from);
   add_wait(*command, o.wait_ms, "how long the other cluster may take to write its snapshot");

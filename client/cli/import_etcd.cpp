@@ -4,6 +4,7 @@
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
+#include "formats/import/target.hpp"
 #include "formats/json/text.hpp"
 
 #include <algorithm>
@@ -137,6 +138,16 @@ result<std::string> lease_owner_notice(client& to) {
          "a new lease and put its keys again, or import its --prefix with its own token";
 }
 
+/// Raising the revision drops the history, which costs nothing in a cluster without keys.
+result<bool> continues_by_default(client& to) {
+  const auto own = to.access({.own = true});
+  if (!own) return own.error();
+  if (const auto rights = importer::rights_in(*own); !rights.read.all() || !rights.write.all()) return false;
+  const auto first = to.scan({.start = {}, .end = {}, .limit = 1, .keys_only = true, .at = {}});
+  if (!first) return first.error();
+  return first->items.empty();
+}
+
 load_summary etcd_summary(const importer::etcd_copy& copy, bool continues, const std::string& ownership) {
   const auto leases = copy.leases.size();
   auto lines = "source   etcd at revision " + std::to_string(copy.revision) + "; keys get new revisions" +
@@ -164,10 +175,12 @@ exit_code run_import_etcd(const load_arguments& o, const etcd_flags& flags, bool
     report(o, "warning", o.prefix.empty() ? "etcd has no keys" : "etcd has no keys with this prefix");
   const auto ownership = copy->leases.empty() ? std::string{} : lease_owner_notice(to);
   if (!ownership) return say(o, ownership.error());
-  const auto summary = etcd_summary(*copy, flags.continue_revisions, *ownership);
+  const auto continues = flags.continue_revisions ? result<bool>{true} : continues_by_default(to);
+  if (!continues) return say(o, continues.error());
+  const auto summary = etcd_summary(*copy, *continues, *ownership);
   if (dry_run) return show_checked(o, *keys, summary);
 
-  if (flags.continue_revisions) {
+  if (*continues) {
     // In etcd's numbers this is two above the source, so even a watch that has seen all is told to read
     // again.
     const auto skipped = to.skip_to_revision(revision_t{static_cast<std::uint64_t>(copy->revision)} + 1);
@@ -209,7 +222,7 @@ CLI::Option* add_etcd_options(CLI::App& command, etcd_flags& flags) {
   password->needs(user);
   command
       .add_flag("--continue-revisions", flags.continue_revisions,
-                "first raise the cluster's revision above etcd's; this drops the cluster's history")
+                "raise the revision above etcd's also in a cluster with keys, which drops its history")
       ->needs(etcd);
   return etcd;
 }

@@ -147,7 +147,7 @@ result<void> load_keys(const load_arguments& o, storage::read_view& from, restor
       if (!item.key.starts_with(o.prefix)) continue;
       item.load();
       auto put = operations_for(item, ends.of(item.key), vectors);
-      if (o.replace) importer::choose_vector(put, importer::former_vector::drop);
+      if (o.replace) importer::apply_write_options(put, importer::former_vector::drop);
       auto added = o.missing_only ? loader.add_if_missing(std::move(put)) : loader.add(std::move(put));
       if (!added) return added;
       line.show(loader.written() + loader.left_out(), o.prefix.empty() ? keys : 0);

@@ -26,7 +26,7 @@ result<std::string> read_bytes(const std::string& path, const std::string& missi
 result<std::string> read_text(const std::string& path, const std::string& missing,
                               const std::optional<std::string>& encoding, const char* binary_advice) {
   files::text_options options{.encoding = encoding.value_or(""), .binary_advice = binary_advice};
-  if (!encoding) options.encoding_advice = "save it as UTF-8";
+  options.has_encoding_option = encoding.has_value();
   return all_of_input(files::text_reader::open(path, missing, options));
 }
 

@@ -156,8 +156,9 @@ export function App() {
   const node = useSession((now) => now.status?.node_id);
   // Once shown, a page stays while the token is renewed, so that no edit is lost.
   const known = useSession((now) => now.identity !== null || (now.reach !== null && now.reach !== "ok"));
+  const hasSignedOut = useSession((now) => now.unrevoked !== null);
   const begun = useRef(false);
-  begun.current ||= known;
+  begun.current = !hasSignedOut && (begun.current || known);
   useEffect(() => {
     document.title = [PAGES[name][0], node, "troupe"].filter(Boolean).join(" · ");
   }, [name, node]);

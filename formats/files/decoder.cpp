@@ -3,7 +3,6 @@
 #include "base/utf8.hpp"
 
 #include <unicode/ucnv.h>
-#include <unicode/utf16.h>
 
 #include <algorithm>
 #include <array>
@@ -47,37 +46,43 @@ result<decoder> decoder::open(const std::string& name) {
   if (made.converter_ && ucnv_getType(made.converter_.get()) == UCNV_LATIN_1)
     made.converter_.reset(ucnv_open("windows-1252", &status));
   ucnv_setToUCallBack(made.converter_.get(), UCNV_TO_U_CALLBACK_STOP, nullptr, nullptr, nullptr, &status);
+  made.utf8_.reset(ucnv_open("UTF-8", &status));
+  ucnv_setFromUCallBack(made.utf8_.get(), UCNV_FROM_U_CALLBACK_STOP, nullptr, nullptr, nullptr, &status);
+  made.pivot_ = std::make_unique<pivot>();
   if (U_FAILURE(status))
     return error{errc::invalid_argument, "the encoding " + name + " is unknown" + advice};
   return made;
 }
 
-bool decoder::append_units(std::u16string_view units, std::string& text) {
-  for (const char16_t unit : units) {
-    if ((lead_ != 0) != U16_IS_TRAIL(unit)) return false;
-    if (lead_ != 0)
-      append_utf8(static_cast<char32_t>(U16_GET_SUPPLEMENTARY(lead_, unit)), text);
-    else if (!U16_IS_LEAD(unit))
-      append_utf8(unit, text);
-    lead_ = U16_IS_LEAD(unit) ? unit : u'\0';
-  }
-  return true;
+std::string_view decoder::marked_encoding(std::string_view head) {
+  UErrorCode status = U_ZERO_ERROR;
+  const char* name =
+      ucnv_detectUnicodeSignature(head.data(), static_cast<std::int32_t>(head.size()), nullptr, &status);
+  return name != nullptr ? name : "";
 }
 
 bool decoder::decode(std::string& bytes, bool last, std::string& text) {
   if (is_utf8()) return move_utf8(bytes, last, text);
-  std::array<char16_t, 4'096> units{};
+  const bool valid = convert(bytes, last, text);
+  // The characters before invalid bytes are still in the pivot. They tell the caller where the fault is.
+  if (!valid) convert("", false, text);
+  bytes.clear();
+  return valid;
+}
+
+bool decoder::convert(std::string_view bytes, bool last, std::string& text) {
   const char* from = bytes.data();
   UErrorCode status = U_BUFFER_OVERFLOW_ERROR;
   while (status == U_BUFFER_OVERFLOW_ERROR) {
     status = U_ZERO_ERROR;
-    char16_t* to = units.data();
-    ucnv_toUnicode(converter_.get(), &to, units.data() + units.size(), &from, bytes.data() + bytes.size(),
-                   nullptr, static_cast<UBool>(last), &status);
-    if (!append_units({units.data(), static_cast<std::size_t>(to - units.data())}, text)) return false;
+    std::array<char, 4'096> converted{};
+    char* to = converted.data();
+    ucnv_convertEx(utf8_.get(), converter_.get(), &to, converted.data() + converted.size(), &from,
+                   bytes.data() + bytes.size(), pivot_->units.data(), &pivot_->source, &pivot_->target,
+                   pivot_->units.data() + pivot_->units.size(), 0, static_cast<UBool>(last), &status);
+    text.append(converted.data(), to);
   }
-  bytes.clear();
-  return U_SUCCESS(status) && !(last && lead_ != 0);
+  return U_SUCCESS(status) != 0;
 }
 
 } // namespace troupe::files

@@ -4,6 +4,7 @@
 
 #include "base/result.hpp"
 
+#include <array>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -20,6 +21,8 @@ public:
   /// `name`: one that ICU knows. Latin-1 is read as windows-1252, as browsers do: files so labelled have
   /// its euro sign and quotes, where Latin-1 has control characters.
   static result<decoder> open(const std::string& name);
+  /// The name of the encoding whose byte order mark these first bytes of a file have, or else an empty view.
+  static std::string_view marked_encoding(std::string_view head);
 
   const std::string& name() const { return name_; }
   bool is_utf8() const { return !converter_; }
@@ -32,11 +35,19 @@ private:
   struct closer {
     void operator()(UConverter* converter) const;
   };
-  bool append_units(std::u16string_view units, std::string& text);
+  /// ICU converts by way of UTF-16, which waits here between two calls.
+  struct pivot {
+    std::array<char16_t, 1'024> units{};
+    char16_t* source = units.data();
+    char16_t* target = units.data();
+  };
+
+  bool convert(std::string_view bytes, bool last, std::string& text);
 
   std::string name_ = "UTF-8";
   std::unique_ptr<UConverter, closer> converter_;
-  char16_t lead_ = 0; ///< the first half of a surrogate pair
+  std::unique_ptr<UConverter, closer> utf8_;
+  std::unique_ptr<pivot> pivot_;
 };
 
 } // namespace troupe::files

@@ -11,12 +11,12 @@ namespace {
 constexpr std::string_view token_padding = " \t\r";
 
 result<text_reader> open_secret(byte_source from) {
-  const std::string advice = "save it as UTF-8, since a secret is sent as text";
   // A CR within a password does not cut it short.
-  return text_reader::open(std::move(from), {.encoding_advice = advice,
-                                             .binary_advice = advice,
-                                             .keep_cr = true,
-                                             .line_bytes_max = secret_line_bytes_max});
+  return text_reader::open(std::move(from),
+                           {.has_encoding_option = false,
+                            .binary_advice = "save it as UTF-8, since a secret is sent as text",
+                            .keep_cr = true,
+                            .line_bytes_max = secret_line_bytes_max});
 }
 
 result<std::string> first_line(text_reader& from, std::string_view padding) {

@@ -7,39 +7,8 @@ namespace troupe::files {
 
 namespace {
 
-using namespace std::string_view_literals;
-
-struct unicode_form {
-  std::string_view name;
-  std::string_view mark;
-  std::size_t unit_bytes;
-  bool big_endian;
-};
-
-/// The mark of UTF-32LE begins with that of UTF-16LE.
-constexpr std::array<unicode_form, 4> wide_forms{{{"UTF-32LE", "\xFF\xFE\0\0"sv, 4, false},
-                                                  {"UTF-32BE", "\0\0\xFE\xFF"sv, 4, true},
-                                                  {"UTF-16LE", "\xFF\xFE", 2, false},
-                                                  {"UTF-16BE", "\xFE\xFF", 2, true}}};
-
 bool is_control(char32_t c) {
   return c < ' ' && c != '\t' && c != '\n' && c != '\r';
-}
-
-/// Whether most units are ASCII, and none is a control character or beyond Unicode.
-bool is_mostly_ascii_in(const unicode_form& form, std::string_view head) {
-  const auto units = head.size() / form.unit_bytes;
-  std::size_t ascii = 0;
-  for (std::size_t at = 0; at < units; ++at) {
-    char32_t unit = 0;
-    for (std::size_t i = 0; i < form.unit_bytes; ++i) {
-      const auto byte = head[at * form.unit_bytes + (form.big_endian ? i : form.unit_bytes - 1 - i)];
-      unit = unit << 8 | static_cast<unsigned char>(byte);
-    }
-    if (is_control(unit) || unit > 0x10FFFF) return false;
-    if (unit < 0x80) ++ascii;
-  }
-  return ascii >= 2 && ascii * 2 > units;
 }
 
 struct signature {
@@ -86,16 +55,6 @@ std::optional<binary_format> office_format_of(std::string_view head) {
 }
 
 } // namespace
-
-std::string_view evident_encoding(std::string_view head) {
-  head = head.substr(0, head_bytes);
-  if (head.starts_with("\xEF\xBB\xBF")) return "UTF-8";
-  for (const auto& form : wide_forms)
-    if (head.starts_with(form.mark)) return form.name;
-  for (const auto& form : wide_forms)
-    if (is_mostly_ascii_in(form, head)) return form.name;
-  return {};
-}
 
 std::optional<binary_format> binary_format_of(std::string_view head) {
   head = head.substr(0, head_bytes);

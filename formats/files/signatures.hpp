@@ -11,9 +11,6 @@ namespace troupe::files {
 /// No more than these are looked at.
 inline constexpr std::size_t head_bytes = 4'096;
 
-/// The encoding by the byte order mark, or by the zero bytes that ASCII has in UTF-16 and UTF-32; else empty.
-std::string_view evident_encoding(std::string_view head);
-
 struct binary_format {
   std::string_view name;       ///< "an Excel workbook"
   std::string_view unpacker{}; ///< the command that unpacks it, if it is an archive or compressed

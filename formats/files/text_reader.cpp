@@ -9,6 +9,11 @@ namespace troupe::files {
 
 namespace {
 
+constexpr const char* encoding_advice =
+    ", or name its encoding: --encoding windows-1252 is what Excel writes in Western Europe and the "
+    "Americas, "
+    "--encoding windows-1250 in Central Europe, and --encoding windows-1251 for Cyrillic";
+
 /// A pipe or a terminal may send a line and then wait.
 bool is_enough_to_tell(std::string_view head) {
   constexpr std::size_t signature_bytes = 8;
@@ -52,7 +57,7 @@ result<void> text_reader::begin() {
     if (!more) return more.error();
     ended_ = !*more;
   }
-  if (const auto evident = evident_encoding(bytes_); !evident.empty()) return use(std::string{evident});
+  if (const auto marked = decoder::marked_encoding(bytes_); !marked.empty()) return use(std::string{marked});
   const auto format = binary_format_of(bytes_);
   if (!format) return {};
   const auto advice = format->unpacker.empty() ? options_.binary_advice
@@ -120,9 +125,12 @@ void text_reader::decode_chunk() {
   drop_byte_order_marks();
   count_lines();
   if (binary)
-    refusal_ = refusal_here("binary data, or UTF-16 without a byte order mark; " + options_.binary_advice);
+    refusal_ = refusal_here(std::string{"binary data, or UTF-16 without a byte order mark"} +
+                            (options_.has_encoding_option ? ", which needs --encoding utf-16le; or " : "; ") +
+                            options_.binary_advice);
   else if (!valid && decoder_.is_utf8())
-    refusal_ = refusal_here("not UTF-8, perhaps Latin-1 or Windows-1252; " + options_.encoding_advice);
+    refusal_ = refusal_here(std::string{"not UTF-8, perhaps Latin-1 or Windows-1252; save it as UTF-8"} +
+                            (options_.has_encoding_option ? encoding_advice : ""));
   else if (!valid)
     refusal_ = refusal_here("not " + encoding() + "; the file is damaged or has another encoding");
 }

@@ -14,11 +14,10 @@
 namespace troupe::files {
 
 struct text_options {
-  /// Of a file without a byte order mark: a name that ICU knows. Empty: UTF-8, or UTF-16 or UTF-32 where
-  /// the zero bytes leave no doubt.
+  /// Of a file without a byte order mark: a name that ICU knows. Empty: UTF-8.
   std::string encoding{};
-  /// Ends the refusal of text that is not UTF-8.
-  std::string encoding_advice = "save it as UTF-8, or name its encoding, such as --encoding windows-1252";
+  /// Whether a refusal may advise --encoding.
+  bool has_encoding_option = true;
   /// Ends the refusal of a binary file, unless it only has to be unpacked.
   std::string binary_advice = "save it as text";
   /// Leaves every CR in the text; only LF ends a line.

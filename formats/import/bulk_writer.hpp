@@ -16,6 +16,8 @@ namespace troupe::importer {
 /// A larger item has a transaction to itself.
 inline constexpr std::size_t bulk_bytes_max = std::size_t{1} << 20;
 inline constexpr std::size_t bulk_items_max = 10'000;
+/// A patch costs as much as the value that it changes, whose size is not known.
+inline constexpr std::size_t bulk_patches_max = 500;
 
 /// Vectors that a write brought and the cluster did not store.
 inline std::uint64_t count_refused_vectors(const std::vector<operation_result>& results) {
@@ -50,7 +52,8 @@ public:
     std::size_t bytes = 0;
     for (const auto& one : item)
       bytes += encoded_size(one);
-    if (waiting_ == bulk_items_max || bytes_ + bytes > bytes_max_)
+    const bool is_patch = !item.empty() && std::holds_alternative<merge_patch_operation>(item.front());
+    if (waiting_ >= (is_patch ? bulk_patches_max : bulk_items_max) || bytes_ + bytes > bytes_max_)
       if (auto done = flush(); !done) return done;
     ++waiting_;
     bytes_ += bytes;
@@ -70,11 +73,9 @@ public:
     command_result done;
     if (auto sent = send_(std::exchange(bulk_, {}), items, done); !sent) return sent;
     sent_ += items;
-    for (const auto& one : done.results) {
+    for (const auto& one : done.results)
       if (const auto* guarded = std::get_if<transaction_result>(&one); guarded && !guarded->succeeded)
         ++left_out_;
-      if (const auto* put = std::get_if<put_result>(&one); put && !put->created) ++replaced_;
-    }
     for (auto& warning : done.warnings)
       if (warnings_.size() <= write_warnings_max) warnings_.push_back(std::move(warning));
     refused_vectors_ += count_refused_vectors(done.results);
@@ -83,8 +84,6 @@ public:
 
   std::uint64_t written() const { return sent_ - left_out_; }
   std::uint64_t left_out() const { return left_out_; }
-  /// Counts the puts of keys that existed. The cluster tells that only of keys that the caller may read.
-  std::uint64_t replaced() const { return replaced_; }
   std::uint64_t waiting() const { return waiting_; }
   std::uint64_t refused_vectors() const { return refused_vectors_; }
   /// The first of those about values that search will not find.
@@ -98,7 +97,6 @@ private:
   std::size_t bytes_ = 0;
   std::uint64_t sent_ = 0;
   std::uint64_t left_out_ = 0;
-  std::uint64_t replaced_ = 0;
   std::uint64_t refused_vectors_ = 0;
   std::vector<std::string> warnings_;
 };

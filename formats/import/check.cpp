@@ -131,6 +131,7 @@ result<checked_input> check_items(source& from, const progress_sink& progress, c
   const auto& about = from.about();
   const auto is_point = [](const auto& one) { return one.second == column_type::point; };
   point_finder points;
+  list_finder lists{about.columns};
   key_finder other_keys;
   for (item one;; progress(from.position(), from.size())) {
     const auto more = from.next(one);
@@ -139,10 +140,11 @@ result<checked_input> check_items(source& from, const progress_sink& progress, c
     keys.add(one);
     if (also && !one.key().empty())
       if (auto fits = also(one); !fits) return fits.error();
-    if (const bool sampled =
-            checked.items<point_finder::records_max; about.record_count> 0 && (sampled || preview)) {
-      const auto record = members_of(one.put()->value.view());
+    const bool sampled = checked.items < point_finder::records_max;
+    if (about.record_count > 0 && (sampled || preview) && !one.object().empty()) {
+      const auto record = members_of(one.object());
       if (sampled) points.add(record);
+      if (sampled && preview) lists.add(record);
       if (preview) other_keys.add(record);
     }
     sizes.add(one, ++checked.items);
@@ -152,10 +154,12 @@ result<checked_input> check_items(source& from, const progress_sink& progress, c
   const auto& unique = checked.unique_fields;
   if (auto distinct = keys.verdict(from, unique); !distinct) return distinct.error();
   checked.largest = std::move(sizes).items();
-  checked.suggestions = about.suggestions;
   if (!about.key_field && !unique.empty() && is_named_like_key(unique.front()))
     checked.suggestions.push_back(
         {"--key-field", unique.front(), "Use " + in_quotes(unique.front()) + " as the key"});
+  if (preview)
+    for (const auto& some : {about.suggestions, lists.suggestions()})
+      std::ranges::copy(some, std::back_inserter(checked.suggestions));
   if (std::ranges::none_of(about.columns, is_point))
     std::ranges::copy(points.suggestions(preview), std::back_inserter(checked.suggestions));
   return checked;

@@ -64,14 +64,28 @@ void column::observe(std::string_view cell, place where) {
   if ((kind == cell_kind::comma_number || kind == cell_kind::text) && is_list_of_integers(cell)) {
     ++(kind == cell_kind::comma_number ? lists_ : longer_lists_);
   }
-  if (kind == cell_kind::amount && kind_of_number(without_unit(cell)) == cell_kind::point_number)
-    ++point_amounts_;
+  if (kind == cell_kind::amount) observe_amount(cell);
+  if (is_number(kind)) dotted_.observe(cell, kind);
   auto& cells = tallies_[static_cast<std::size_t>(kind)];
   if (!cells.has_two_marks && (kind == cell_kind::point_number || kind == cell_kind::comma_number))
     cells.has_two_marks = std::ranges::count_if(cell, [](char c) { return c == '.' || c == ','; }) > 1;
   if (cells.count++ > 0) return;
   cells.first = where;
   cells.example = cut_utf8(cell, example_bytes_max);
+}
+
+void column::observe_amount(std::string_view cell) {
+  const auto number = without_unit(cell);
+  if (kind_of_number(number) == cell_kind::point_number) ++point_amounts_;
+  const auto unit = trimmed(number.data() == cell.data() ? cell.substr(number.size())
+                                                         : cell.substr(0, cell.size() - number.size()));
+  if (unit_.empty()) unit_ = unit;
+  if (unit == unit_) ++amounts_in_unit_;
+}
+
+std::string_view column::currency() const {
+  const bool is_common = amounts_in_unit_ + of(cell_kind::missing).count == cells_ && unit_ != "%";
+  return is_common ? std::string_view{unit_} : "";
 }
 
 void column::observe_separators(std::string_view cell) {
@@ -203,6 +217,11 @@ result<column_type> column::likely_type(usual_mark mark, std::vector<std::string
                        " converts it all the same");
     return column_type::text;
   }
+  if (const auto noun = dotted_.noun(name_, mark == usual_mark::shown_comma); !noun.empty()) {
+    warnings.push_back("column " + in_quotes(name_) + " stays text, because it seems to have " +
+                       std::string{noun} + "; " + type_flag(name_, column_type::number) + " converts them");
+    return column_type::text;
+  }
   if (const auto doubt = doubt_about_commas(mark); !doubt.empty()) {
     warnings.push_back("column " + in_quotes(name_) + " stays text, because " + doubt + "; " +
                        type_flag(name_, column_type::list) + " makes arrays, and " +
@@ -309,7 +328,7 @@ result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings,
     if (kept->type != type() && stored->witnesses_of(*kept) == 1)
       warnings.push_back(title + " is read as " + std::string{to_string(kept->type)} +
                          ", because that keeps the stored value of one cell; if that cell was corrected "
-                         "instead, repeat the sync with " +
+                         "instead, repeat the import with " +
                          type_flag(name_, other_reading_of(kept->type)));
     else if (decided && (kept->type != type() || kept->separator != reading_.separator))
       warnings.push_back(title + " is read as " + std::string{to_string(kept->type)} +

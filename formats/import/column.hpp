@@ -2,6 +2,7 @@
 
 // The type of a column: inferred from all its cells, then applied to each.
 
+#include "formats/import/dotted_codes.hpp"
 #include "formats/import/stored_columns.hpp"
 
 #include <array>
@@ -31,7 +32,7 @@ public:
 
   /// `cell`: trimmed, and not empty.
   void observe(std::string_view cell, place where);
-  /// Fails if the column can be read in two ways, which open_question() then asks. In a sync, the column
+  /// Fails if the column can be read in two ways, which open_question() then asks. The column
   /// follows what is `stored`, and also fails if its cells contradict that.
   result<void> decide(usual_mark mark, std::vector<std::string>& warnings,
                       const stored_column* stored = nullptr);
@@ -43,6 +44,11 @@ public:
   const question& open_question() const { return question_; }
   column_type type() const { return reading_.type; }
   std::uint64_t cells() const { return cells_; }
+  /// Whether the numbers are versions or codes, which stay text and say nothing about other columns.
+  /// `has_decimal_commas`: the delimiter or another column suggests them.
+  bool has_codes(bool has_decimal_commas) const {
+    return !given_ && (of(cell_kind::code).count > 0 || !dotted_.noun(name_, has_decimal_commas).empty());
+  }
   /// Whether most cells are numbers that can be read with this decimal mark only.
   bool shows_decimal_point() const { return shows(cell_kind::point_number); }
   bool shows_decimal_comma() const { return shows(cell_kind::comma_number); }
@@ -50,8 +56,12 @@ public:
   bool surely_has_decimal_comma() const { return shows_decimal_comma() && !has_only_lists(); }
   /// As in $9.99.
   bool has_amounts_with_points() const { return 2 * point_amounts_ > cells_; }
+  /// The currency that all cells with a value have, or else an empty view.
+  std::string_view currency() const;
   bool groups_by_commas() const { return shows_decimal_point() && of(cell_kind::point_number).has_two_marks; }
   bool has_only_numbers() const { return cells_ > 0 && numbers() == cells_; }
+  bool has_mostly_numbers() const { return 2 * numbers() > cells_; }
+  bool has_mostly_values() const { return 2 * (numbers() + dates()) > cells_; }
   bool has_only_dates() const { return cells_ > 0 && dates() == cells_; }
 
 private:
@@ -74,6 +84,7 @@ private:
   bool has_only_lists() const { return lists_ == of(cell_kind::comma_number).count; }
   /// Why numbers with commas are rather lists or codes; empty if they are not.
   std::string doubt_about_commas(usual_mark mark) const;
+  void observe_amount(std::string_view cell);
   void observe_separators(std::string_view cell);
   /// `"1,5" in line 7`
   static std::string example(const tally& cells);
@@ -98,6 +109,9 @@ private:
   std::uint64_t numbers_as_text_ = 0; ///< such as ="12"
   std::uint64_t longer_lists_ = 0;    ///< such as 1,2,3
   std::uint64_t point_amounts_ = 0;
+  std::string unit_; ///< of the first amount
+  std::uint64_t amounts_in_unit_ = 0;
+  dotted_codes dotted_;
 };
 
 } // namespace troupe::importer

@@ -16,7 +16,7 @@ constexpr std::size_t cell_buffer_step = std::size_t{256} << 10;
 } // namespace
 
 csv_rows::csv_rows(files::text_reader& from, csv_dialect dialect, std::uint64_t first_line)
-    : from_(from), first_line_(first_line), line_break_(dialect.line_break) {
+    : from_(from), first_line_(first_line), dialect_(dialect) {
   csv_init(&parser_, strict_csv);
   csv_set_delim(&parser_, static_cast<unsigned char>(dialect.delimiter));
   if (!dialect.quotes) csv_set_quote(&parser_, never_in_utf8);
@@ -36,6 +36,40 @@ std::size_t csv_rows::feed(std::string_view text) {
   };
   const auto on_row = [](int, void* self) { static_cast<csv_rows*>(self)->row_ended_ = true; };
   return csv_parse(&parser_, text.data(), text.size(), on_cell, on_row, this);
+}
+
+/// Returns the line as RFC 4180 has it. A cell with MySQL's mark for NULL becomes empty.
+std::string_view csv_rows::without_backslashes(std::string_view line) {
+  const auto ends_cell = [&](std::size_t at) { return at >= line.size() || line[at] == dialect_.delimiter; };
+  unescaped_.clear();
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    const auto next = line.substr(at + 1, 1);
+    const bool is_null = next == "N" && (at == 0 || ends_cell(at - 1)) && ends_cell(at + 2);
+    if (line[at] != '\\' || (next != "\"" && next != "\\" && !next.empty() && !is_null)) {
+      unescaped_ += line[at];
+      continue;
+    }
+    if (!is_null) unescaped_ += next == "\"" ? "\"\"" : next;
+    ++at;
+  }
+  return unescaped_;
+}
+
+bool csv_rows::is_spaced() const {
+  const auto text = last_line_.substr(0, last_line_.find_last_not_of(dialect_.delimiter) + 1);
+  auto at = text.find(dialect_.delimiter);
+  if (at == std::string_view::npos || text.find('"') != std::string_view::npos) return false;
+  for (; at != std::string_view::npos; at = text.find(dialect_.delimiter, at + 1))
+    if (text[at + 1] != ' ') return false;
+  return true;
+}
+
+std::optional<csv_dialect> csv_rows::other_dialect() const {
+  if (!dialect_.quotes || dialect_.line_break != '\n') return std::nullopt;
+  auto other = dialect_;
+  other.backslashes = has_escaped_quote_ && !dialect_.backslashes;
+  other.quotes = other.backslashes;
+  return other.quotes || dialect_.delimiter == '\t' ? std::optional{other} : std::nullopt;
 }
 
 result<void> csv_rows::parse_line(std::string_view line) {
@@ -81,9 +115,13 @@ result<bool> csv_rows::read_row() {
       return refusal(to_string(place{line_}) + ": the row has more than " + std::to_string(row_bytes_max) +
                      " bytes, or a quotation mark in it is never closed");
     }
-    if (auto parsed = parse_line(**line); !parsed) return parsed.error();
+    last_line_ = **line;
+    has_escaped_quote_ = has_escaped_quote_ || last_line_.find("\\\"") != std::string_view::npos;
+    if (auto parsed = parse_line(dialect_.backslashes ? without_backslashes(last_line_) : last_line_);
+        !parsed)
+      return parsed.error();
   }
-  if (line_break_ != '\n') std::ranges::replace(text_, line_break_, '\n');
+  if (dialect_.line_break != '\n') std::ranges::replace(text_, dialect_.line_break, '\n');
   if (size() > columns_max)
     return refusal(to_string(place{line_}) + ": the row has more than " + counted(columns_max, "cell"));
   return true;

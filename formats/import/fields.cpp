@@ -60,6 +60,8 @@ std::optional<std::size_t> find_name(const std::vector<std::string>& names, std:
 result<std::optional<std::size_t>> choose_key(const std::vector<std::string>& names, const options& given) {
   if (given.row_numbers) return std::optional<std::size_t>{};
   if (given.key_field.empty()) {
+    for (const auto& field : given.stored_key_fields)
+      if (const auto found = find_name(names, field)) return found;
     const auto id = find_name(names, "id");
     return id ? id : find_name(names, "key");
   }
@@ -82,6 +84,33 @@ result<std::vector<std::optional<column_type>>> given_types(const std::vector<st
     }
   }
   return types;
+}
+
+error ask(const options& given, const question& open, std::string_view advice) {
+  given.on_question(open);
+  return refusal(open.text + ". " + std::string{advice});
+}
+
+std::size_t words_in(std::string_view text) {
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < text.size(); ++i)
+    if (text[i] != ' ' && (i == 0 || text[i - 1] == ' ')) ++count;
+  return count;
+}
+
+bool name_has_word(std::string_view name, std::span<const std::string_view> words) {
+  for (std::size_t begin = 0, end = 0; begin < name.size(); begin = std::max(end, begin + 1)) {
+    end = begin;
+    const auto begins_word = [&] {
+      return absl::ascii_isupper(name[end]) && absl::ascii_islower(name[end - 1]);
+    };
+    while (end < name.size() && absl::ascii_isalpha(name[end]) && (end == begin || !begins_word()))
+      ++end;
+    const auto word = name.substr(begin, end - begin);
+    if (std::ranges::any_of(words, [word](std::string_view one) { return same_name(one, word); }))
+      return true;
+  }
+  return false;
 }
 
 std::string to_string(place where) {

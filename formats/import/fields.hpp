@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,10 @@ std::string_view trimmed(std::string_view text);
 std::string_view without_zero_fraction(std::string_view text);
 /// 007 for ="007", as exports keep spreadsheets from making it a number. Other text is returned as it is.
 std::string_view without_formula(std::string_view text);
+/// Counts the parts of a text between spaces.
+std::size_t words_in(std::string_view text);
+/// Whether a name such as "unit_price" or "unitPrice" has one of these words, in any case.
+bool name_has_word(std::string_view name, std::span<const std::string_view> words);
 
 /// The name itself, or else the first that is the same_name().
 std::optional<std::size_t> find_name(const std::vector<std::string>& names, std::string_view wanted);
@@ -45,6 +50,8 @@ std::string to_string(place where);
 inline error refusal(std::string why) {
   return {errc::invalid_argument, std::move(why)};
 }
+/// Tells options::on_question, and returns the refusal. `advice` names the options of the choices.
+error ask(const options& given, const question& open, std::string_view advice);
 /// The beginning of a text, as a JSON string.
 std::string in_quotes(std::string_view text);
 /// The first of them, each in_quotes().

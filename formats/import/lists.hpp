@@ -1,6 +1,6 @@
 #pragma once
 
-// Cells with several values: red|blue, "red, blue", ["red","blue"], ['red', 'blue'].
+// Cells with several values: red|blue, "red, blue", ["red","blue"], ['red', 'blue'], {red,blue}.
 
 #include <string>
 #include <string_view>

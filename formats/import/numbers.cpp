@@ -119,7 +119,8 @@ number_kind append_cell_number(std::string& out, std::string_view cell, char dec
 }
 
 std::string_view without_unit(std::string_view cell) {
-  constexpr std::array<std::string_view, 5> units{"$", "%", "\u20AC", "\u00A3", "\u00A5"};
+  constexpr std::array<std::string_view, 10> units{"$",      "%",   "\u20AC", "\u00A3", "\u00A5",
+                                                   "\u20B9", "EUR", "USD",    "GBP",    "CHF"};
   for (const auto unit : units) {
     if (cell.starts_with(unit)) return trimmed(cell.substr(unit.size()));
     if (cell.ends_with(unit)) return trimmed(cell.substr(0, cell.size() - unit.size()));

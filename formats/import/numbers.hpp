@@ -18,7 +18,7 @@ enum class number_kind : std::uint8_t {
 /// Unless the cell is `none`, appends it as a JSON number, with all its digits. `decimal_mark`: '.' or ','.
 number_kind append_cell_number(std::string& out, std::string_view cell, char decimal_mark);
 
-/// Without a currency sign or a percent sign.
+/// Without a currency or a percent sign.
 std::string_view without_unit(std::string_view cell);
 
 } // namespace troupe::importer

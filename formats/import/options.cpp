@@ -17,6 +17,17 @@ constexpr std::array<std::string_view, 9> type_names{
 
 } // namespace
 
+void apply_write_options(std::vector<operation>& item, former_vector vector, existing_records existing) {
+  auto* put = item.size() == 1 ? std::get_if<put_operation>(&item.front()) : nullptr;
+  // A line of a dump may say itself what the vector is.
+  if (put == nullptr || put->keep_vector || put->drop_vector) return;
+  put->keep_vector = vector == former_vector::keep;
+  put->drop_vector = vector == former_vector::drop;
+  if (existing == existing_records::merge && put->type == media_type::json &&
+      put->value.view().starts_with('{'))
+    item.front() = merge_patch_operation{std::move(put->key), std::move(put->value)};
+}
+
 std::string_view to_string(format form) {
   return format_names.at(static_cast<std::size_t>(form));
 }

@@ -73,13 +73,16 @@ struct reading_bounds {
 /// What becomes of the vector that a client has stored for a value which an import changes.
 enum class former_vector : std::uint8_t { refuse, keep, drop };
 
-/// Applies that choice to the operations of one item, unless they say themselves what the vector is.
-inline void choose_vector(std::vector<operation>& item, former_vector choice) {
-  auto* put = item.size() == 1 ? std::get_if<put_operation>(&item.front()) : nullptr;
-  if (put == nullptr || put->keep_vector || put->drop_vector) return;
-  put->keep_vector = choice == former_vector::keep;
-  put->drop_vector = choice == former_vector::drop;
-}
+/// What becomes of a stored record whose key the file has too.
+enum class existing_records : std::uint8_t {
+  update,  ///< It is overwritten, unless overwrite_check finds that this loses something.
+  replace, ///< It is overwritten in any case.
+  merge,   ///< It keeps the fields that the file's record lacks.
+};
+
+/// Turns the operations of one item into those that are written.
+void apply_write_options(std::vector<operation>& item, former_vector vector,
+                         existing_records existing = existing_records::replace);
 
 struct options {
   std::optional<format> form{};
@@ -98,12 +101,15 @@ struct options {
   std::string member{};               ///< its path in a ZIP archive
   std::string extension{};            ///< as ".csv", for a file whose name does not tell its format
   former_vector vector = former_vector::refuse;
+  existing_records existing = existing_records::update;
   dump_parser parse_dump_line{};
   reading_bounds bounds{};
   /// Is told each question before the error that asks it in words.
   std::function<void(const question&)> on_question = [](const question&) {};
-  /// A sync sets this, so that columns are read as they were before. It visits the stored records.
+  /// Visits stored records, so that columns are read as they were before: all for a sync, or else the first.
   std::function<result<void>(const record_visitor&)> each_stored{};
+  /// The fields in which the stored records have their keys. One of them is the default of `key_field`.
+  std::vector<std::string> stored_key_fields{};
 };
 
 /// Whether the options say that the input is a table.

@@ -181,7 +181,7 @@ private:
     }
   }
 
-  /// For a sync, pairs the strings of the fields that have a given type with the stored values. That takes
+  /// Pairs the strings of the fields that have a given type with the stored values. That takes
   /// another pass, since the key is known only after the first.
   result<stored_columns> read_stored() {
     auto typed = names_;

@@ -1,10 +1,10 @@
 #include "formats/import/source.hpp"
 
+#include "formats/import/console_export.hpp"
 #include "formats/import/formats.hpp"
 #include "formats/import/json_paths.hpp"
 #include "formats/import/other_formats.hpp"
 #include "formats/import/unpack.hpp"
-#include "formats/import/western_text.hpp"
 #include "formats/json/json.hpp"
 
 #include <filesystem>
@@ -115,41 +115,18 @@ result<void> check_options(format form, const options& given) {
   if (!has_records && given.row_numbers) return unused("--row-numbers");
   if (!has_records && !given.types.empty()) return unused("--type");
   if (!has_records && !given.points.empty()) return unused("--point");
+  if (!has_records && given.existing == existing_records::merge) return unused("--merge");
   return {};
 }
 
 result<files::text_reader> read_as_text(files::byte_source bytes, const options& given) {
-  const char* advice =
-      "save it as UTF-8, or name its encoding: --encoding windows-1252 for Western Europe, "
-      "--encoding windows-1250 for Central Europe, --encoding windows-1251 for Cyrillic, or another";
   return files::text_reader::open(std::move(bytes), {.encoding = given.encoding,
-                                                     .encoding_advice = advice,
                                                      .binary_advice = "save it as CSV",
                                                      .line_bytes_max = given.bounds.record_bytes_max});
 }
 
-/// JSON is UTF-8 by its standard, so only tables are examined.
-result<void> detect_encoding(unpacked_file& file, options& given) {
-  if (!given.encoding.empty() || (given.form && given.form != format::csv && given.form != format::tsv))
-    return {};
-  std::string head;
-  if (const auto read = file.bytes.read_some(head, files::chunk_bytes); !read) return read.error();
-  if (auto rewound = file.bytes.rewind(); !rewound) return rewound;
-  if (const auto first = head.find_first_not_of(" \t\r\n");
-      first == head.npos || head[first] == '{' || head[first] == '[')
-    return {};
-  const auto sign = sign_of_windows_1252(file.bytes);
-  if (!sign) return sign.error();
-  if (!*sign) return {};
-  given.encoding = "windows-1252";
-  file.origin.warnings.push_back("the file is not UTF-8, and is read as windows-1252; if " +
-                                 in_quotes(**sign) + " is wrong, --encoding names another");
-  return {};
-}
-
 result<std::unique_ptr<source>> open_text(unpacked_file& file, options given) {
   if (given.form == format::xlsx) return refusal("is not an Excel workbook");
-  if (auto detected = detect_encoding(file, given); !detected) return detected.error();
   auto from = read_as_text(std::move(file.bytes), given);
   if (!from) return from.error();
   const auto lines = first_lines(*from);
@@ -165,7 +142,10 @@ result<std::unique_ptr<source>> open_text(unpacked_file& file, options given) {
     if (auto fit = check_options(*form, given); !fit) return fit.error();
   switch (*form) {
   case format::csv:
-  case format::tsv: return table_source(std::move(*from), given, format_by_extension(given.extension));
+  case format::tsv:
+    if (is_console_export(*lines, given))
+      return export_source(std::move(*from), given, /*is_untouched=*/lines->starts_with('"'));
+    return table_source(std::move(*from), given, format_by_extension(given.extension));
   case format::json:
   case format::jsonl: return record_source(std::move(*from), given);
   case format::dump: return dump_source(std::move(*from), given);
@@ -182,6 +162,9 @@ result<std::unique_ptr<source>> open_sheet_text(unpacked_file& file, options giv
   auto from = read_as_text(std::move(file.bytes), given);
   if (!from) return from.error();
   given.delimiter = ',';
+  const auto lines = first_lines(*from);
+  if (!lines) return lines.error();
+  if (is_console_export(*lines, given)) return export_source(std::move(*from), given, /*is_untouched=*/false);
   return table_source(std::move(*from), given, format::csv);
 }
 
@@ -201,13 +184,18 @@ const std::string& item::key() const {
   return put() ? put()->key : std::get<delete_operation>(operations.front()).key;
 }
 
+std::string_view item::object() const {
+  const bool is_object =
+      put() != nullptr && put()->type == media_type::json && put()->value.view().starts_with('{');
+  return is_object ? put()->value.view() : "";
+}
+
 error source::named(error why) const {
   return beginning_with(name(), std::move(why));
 }
 
 void source::set_origin(file_origin origin) {
   about_.warnings = std::exchange(origin.warnings, {});
-  about_.damage = std::exchange(origin.damage, {});
   about_.origin = std::move(origin);
 }
 

@@ -25,6 +25,8 @@ struct item {
   const std::string& key() const;
   /// Null for a delete.
   const put_operation* put() const { return std::get_if<put_operation>(&operations.front()); }
+  /// The value if it is a JSON object, and else an empty view.
+  std::string_view object() const;
 };
 
 /// Merged cells of a sheet, counted from 1.
@@ -44,7 +46,6 @@ struct file_origin {
   std::vector<std::string> warnings{}; ///< become those of the description
   std::vector<std::string> members{};  ///< the tables of a ZIP archive that has several
   std::vector<cell_span> spans{};      ///< those of several columns, where the header may be
-  std::string damage{};                ///< becomes that of the description
 };
 
 /// What was detected.
@@ -59,12 +60,13 @@ struct description {
   std::vector<std::string> warnings{};
   std::string records{}; ///< the path of their array
   file_origin origin{};
-  std::vector<choice> suggestions{};
+  std::vector<choice> suggestions{}; ///< for a preview
+  /// Of a table: a JSON object with all the fields that its records can have.
+  std::string shape{};
   // What a sync has to know before it deletes.
   std::uint64_t record_count = 0; ///< of a table or JSON records
   std::string damage{};           ///< a sign that records are missing; empty: there is none
   bool ends_within_line = false;  ///< of a table
-  bool is_cut = false;            ///< that line also lacks cells
 };
 
 /// Is told the bytes that are read, and all of them, or 0 if that is not known.

@@ -142,6 +142,18 @@ bool stored_column::has_two_readings(const cell_reading& reading) const {
   return false;
 }
 
+/// Returns the separators of lists, with those first that the cells have.
+std::string stored_column::likely_separators() const {
+  std::string all{list_separators};
+  std::stable_partition(all.begin(), all.end(), [this](char separator) {
+    for (const auto& alike : samples_)
+      for (const auto& [row, one] : alike)
+        if (one.cell.find(separator) != std::string::npos && !is_bracketed(one.cell)) return true;
+    return false;
+  });
+  return all;
+}
+
 /// Of readings that reproduce equally many values, the earlier one is taken.
 std::vector<cell_reading> stored_column::candidates(const cell_reading& own, bool decided) const {
   using enum column_type;
@@ -160,7 +172,7 @@ std::vector<cell_reading> stored_column::candidates(const cell_reading& own, boo
         one.type = own.type;
       else if (fitting(rival_of(one)) > fitting(one))
         one = rival_of(one);
-      for (const char separator : type == list ? list_separators : std::string_view{&own.separator, 1})
+      for (const char separator : type == list ? likely_separators() : std::string{own.separator})
         all.push_back({one.type, forced, one.fraction_digits, separator});
       if (rival_of(one) != one) all.push_back(rival_of(all.back()));
     }
@@ -168,8 +180,7 @@ std::vector<cell_reading> stored_column::candidates(const cell_reading& own, boo
   // If no row has stayed the same, the usual type of the stored values decides.
   const auto usual =
       std::ranges::max_element(stored_types_, {}, [](const auto& one) { return one.second; })->first;
-  if (usual != list && usual != point &&
-      (usual != text || (has_convertible_text_ && stored_as(own.type) != date)))
+  if (usual != text || (has_convertible_text_ && stored_as(own.type) != date))
     std::stable_partition(all.begin(), all.end(),
                           [&](const auto& one) { return stored_as(one.type) == usual; });
   return all;

@@ -1,7 +1,7 @@
 #pragma once
 
-// In a sync an unchanged row keeps its record, although other rows would give its columns another type.
-// Nothing is stored for that. Instead some cells are paired with the stored values of their rows, and a
+// In a later import an unchanged row keeps its record, although other rows would give its columns another
+// type. Nothing is stored for that. Instead some cells are paired with the stored values of their rows, and a
 // column gets the reading that reproduces most of those values.
 
 #include "formats/import/cell.hpp"
@@ -50,6 +50,7 @@ private:
     std::optional<std::string> stored = {}; ///< It is none if the row is new.
   };
 
+  std::string likely_separators() const;
   std::vector<cell_reading> candidates(const cell_reading& own, bool decided) const;
   /// Counts the cells that the reading turns into their stored values. With a `rival`, it counts only those
   /// that both can read.

@@ -92,6 +92,58 @@ std::vector<choice> point_finder::suggestions(bool with_objects) const {
   return found;
 }
 
+list_finder::list_finder(const std::vector<std::pair<std::string, column_type>>& columns) {
+  for (const auto& [name, type] : columns)
+    if (type == column_type::text && fields_.size() < point_finder::fields_max) fields_.try_emplace(name);
+}
+
+void list_finder::add(const std::vector<json_member>& record) {
+  constexpr std::size_t element_words_max = 4;
+  constexpr std::size_t elements_max = 50;
+  for (const auto& member : record) {
+    const auto found = fields_.find(member.name);
+    if (found == fields_.end()) continue;
+    const auto text = cell_text_of(member.value);
+    auto& seen = found->second;
+    ++seen.cells;
+    if (is_bracketed(text)) ++seen.bracketed;
+    for (std::size_t i = 0; i < separators.size(); ++i) {
+      auto& one = seen.divisions[i];
+      std::size_t count = 0;
+      for (std::size_t at = 0; at < text.size() && !one.has_long_element; ++count) {
+        const auto end = std::min(text.find(separators[i], at), text.size());
+        const auto element = trimmed(std::string_view{text}.substr(at, end - at));
+        one.has_long_element = words_in(element) > element_words_max || count == elements_max;
+        one.hashes.insert(std::hash<std::string_view>{}(element));
+        at = end + 1;
+      }
+      one.elements += count;
+      one.lists += count > 1 ? 1 : 0;
+      one.sizes.insert(count);
+    }
+  }
+}
+
+bool list_finder::has_lists(const field& seen) {
+  if (seen.cells > 0 && seen.bracketed == seen.cells) return true;
+  for (std::size_t i = 0; i < separators.size(); ++i) {
+    const auto& one = seen.divisions[i];
+    if (one.lists == 0) continue;
+    // "Oslo, Norway" and "Lee, Ann" have commas too, but always as many, and their parts seldom recur.
+    const bool recurs = one.sizes.size() > 1 && 4 * one.hashes.size() <= 3 * one.elements;
+    return !one.has_long_element && 4 * one.lists >= seen.cells && (separators[i] != ',' || recurs);
+  }
+  return false;
+}
+
+std::vector<choice> list_finder::suggestions() const {
+  std::vector<choice> found;
+  for (const auto& [name, seen] : fields_)
+    if (has_lists(seen))
+      found.push_back({"--type", name + "=list", "Store " + in_quotes(name) + " as lists"});
+  return found;
+}
+
 bool is_named_like_key(std::string_view name) {
   constexpr std::array endings{"id",  "key", "code", "number", "_no", " no",
                                "sku", "ean", "gtin", "isbn",   "slug"};

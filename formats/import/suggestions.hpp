@@ -1,11 +1,12 @@
 #pragma once
 
-// Finds places and possible keys in the records that a table or a JSON file gives.
+// Finds places, lists and possible keys in the records that a table or a JSON file gives.
 
 #include "formats/import/json_records.hpp"
 
 #include <absl/container/flat_hash_set.h>
 
+#include <array>
 #include <map>
 
 namespace troupe::importer {
@@ -25,6 +26,35 @@ private:
     bool is_object = false;
     bool fits = true; ///< all its values are places
   };
+  std::map<std::string, field> fields_;
+};
+
+/// Finds the columns of text whose cells are lists of short elements.
+class list_finder {
+public:
+  /// Only columns of the type text are looked at, and of these as many as a point_finder does.
+  explicit list_finder(const std::vector<std::pair<std::string, column_type>>& columns);
+
+  void add(const std::vector<json_member>& record);
+  std::vector<choice> suggestions() const;
+
+private:
+  /// What the cells would be with one separator.
+  struct division {
+    std::uint64_t lists = 0; ///< cells with several elements
+    std::uint64_t elements = 0;
+    absl::flat_hash_set<std::size_t> hashes;
+    absl::flat_hash_set<std::size_t> sizes;
+    bool has_long_element = false;
+  };
+  static constexpr std::string_view separators = "|;,";
+  struct field {
+    std::uint64_t cells = 0;
+    std::uint64_t bracketed = 0;
+    std::array<division, separators.size()> divisions;
+  };
+  static bool has_lists(const field& seen);
+
   std::map<std::string, field> fields_;
 };
 

@@ -128,11 +128,4 @@ void add_preview(net::json_writer& out, const checked_input& checked) {
   });
 }
 
-std::vector<std::string> replacement_warnings(const description& about, std::uint64_t replaced) {
-  if (replaced == 0 || about.key_field || about.record_count == 0) return {};
-  return {"replaced " + counted(replaced, "existing key") +
-          ", because the keys are row numbers, which begin at 1 in every file; to keep both, name a column "
-          "with --key-field or give each file another --prefix"};
-}
-
 } // namespace troupe::importer

@@ -30,7 +30,4 @@ std::string preview_text(const checked_input& checked);
 /// The member "first": an array of dump lines.
 void add_preview(net::json_writer& out, const checked_input& checked);
 
-/// Warns if records that are keyed by their row numbers have replaced others, as those of a second file do.
-std::vector<std::string> replacement_warnings(const description& about, std::uint64_t replaced);
-
 } // namespace troupe::importer

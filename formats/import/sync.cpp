@@ -1,7 +1,6 @@
 #include "formats/import/sync.hpp"
 
-#include "base/fingerprint.hpp"
-#include "base/json_cursor.hpp"
+#include <absl/strings/ascii.h>
 
 #include <algorithm>
 
@@ -17,23 +16,17 @@ range_query all_with_prefix(const std::string& prefix, bool keys_only) {
   return {.start = prefix, .end = prefix_end(prefix), .keys_only = keys_only, .at = {}};
 }
 
-/// Returns the value without the blanks around it if it is a valid JSON object, and else an empty string.
-std::string_view as_json_object(const key_value& stored) {
-  json_cursor in{stored.value.view()};
-  in.blanks();
-  if (stored.type != media_type::json || !in.sees('{')) return {};
-  const auto object = in.value();
-  return in.finish() ? object : std::string_view{};
+/// Whether keys of other directories may have the prefix, as "shopping/1" has "shop".
+bool ends_within_word(std::string_view prefix) {
+  const auto last = static_cast<unsigned char>(prefix.back());
+  return last >= 0x80 || absl::ascii_isalnum(last);
 }
 
 } // namespace
 
 prefix_sync::record prefix_sync::record_of(std::string_view key, std::string_view value) {
-  fingerprint hash;
-  hash.bytes(key);
-  const auto of_key = hash.value();
-  hash.bytes(value);
-  return {of_key, hash.value()};
+  const auto hashes = hashes_of(key, value);
+  return {hashes.key, hashes.content};
 }
 
 prefix_sync::record* prefix_sync::find_key(const record& wanted) {
@@ -69,7 +62,7 @@ result<void> prefix_sync::each_stored(const record_visitor& visit) const {
 void prefix_sync::add(const item& one, const description& about) {
   if (!one.put()) return;
   last_ = record_of(one.key(), one.put()->value.view());
-  if (about.key_field) last_.fields = fields_.number_of(one.put()->value.view());
+  if (about.key_field && !one.object().empty()) last_.fields = fields_.number_of(one.object());
   records_.push_back(last_);
 }
 
@@ -81,7 +74,6 @@ result<void> prefix_sync::accept(const description& about, const checked_input& 
   if (const auto& unique = checked.unique_fields; !about.key_field)
     return refusal("a sync needs a key column, because row numbers shift; name it with " +
                    (unique.empty() ? "--key-field" : flag_with("--key-field", unique.front())));
-  if (about.is_cut) return refusal("is cut off in its last row; nothing was changed");
   if (about.record_count != checked.items) return file_has_changed();
   std::ranges::sort(records_, {}, &record::key);
   return {};
@@ -137,7 +129,7 @@ result<void> prefix_sync::plan(const description& about) {
   return compared ? check_losses(about) : compared;
 }
 
-/// The prefix "shop" includes the keys of "shop-orders/". Returns the name of a collection within the prefix
+/// The prefix "shop/" includes the keys of "shop/orders/". Returns the name of a collection within the prefix
 /// that would lose keys, and of which the file has none; or else an empty string.
 result<std::string> prefix_sync::emptied_collection() {
   const auto collections = store_.collections();
@@ -188,6 +180,9 @@ result<void> prefix_sync::check_losses(const description& about) {
                                  listed_names(counts_.first_deleted) + why,
                              stored_.emptied > stored_.objects / 2 ? lost : counts_.deleted);
   };
+  if (ends_within_word(given_.prefix))
+    return refuse(", but its prefix " + in_quotes(given_.prefix) +
+                  " ends in a letter or digit, and so covers other directories; end it with a slash");
   const auto emptied = emptied_collection();
   if (!emptied) return emptied.error();
   if (!emptied->empty())

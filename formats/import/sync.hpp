@@ -7,6 +7,7 @@
 #include "command/query.hpp"
 #include "formats/import/check.hpp"
 #include "formats/import/field_sets.hpp"
+#include "formats/import/stored_values.hpp"
 
 #include <deque>
 
@@ -14,8 +15,7 @@ namespace troupe::importer {
 
 /// The cluster. A sync passes its errors on as they are.
 struct sync_store {
-  /// Linearizable.
-  std::function<result<query_result>(const range_query&)> scan;
+  range_reader scan;
   /// Fails unless the transaction was applied.
   std::function<result<command_result>(transaction)> apply;
   /// Returns those that the caller may see.

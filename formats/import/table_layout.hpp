@@ -16,11 +16,8 @@ struct table_layout {
   std::uint64_t first_line = 1; ///< of the header, or else of the records
   bool has_header = false;
   std::vector<std::string> names; ///< as they are written: some may be empty or repeated
-  std::string doubt = {};         ///< a warning, if the header may be another row
   std::vector<header_row> header = {};
-  std::string further_header = {};    ///< a warning, if rows beside the header seem to belong to it
-  std::size_t likely_header_rows = 1; ///< with these
-  bool skips_full_row = false;        ///< above the header, so it may be a record
+  bool is_spaced = false; ///< A space follows each delimiter of its first row.
 };
 
 /// `named_as`: csv or tsv if the name of the file says so. Without that or an option, text that has no

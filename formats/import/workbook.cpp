@@ -84,12 +84,14 @@ public:
     }
     if (name != "c" || !in_data_ || row_ == 0) return;
     const auto stored = value_.empty() ? take_text() : value_;
-    if (stored.empty() && has_formula_ && type_ != "str") ++formulas_without_value_;
+    if (stored.empty() && has_formula_ && type_ != "str" && row_without_value_ == 0)
+      row_without_value_ = row_;
     if (stored.empty()) return;
     if (const auto text = text_of(stored); !text.empty()) on_cell(row_, column_, text);
   }
 
-  std::uint64_t formulas_without_value() const { return formulas_without_value_; }
+  /// Returns the first such row, or 0.
+  std::uint64_t row_of_formula_without_value() const { return row_without_value_; }
 
 private:
   virtual void on_cell(std::uint64_t row, std::uint64_t column, std::string_view text) = 0;
@@ -123,7 +125,7 @@ private:
   std::string value_;
   std::uint64_t style_ = 0;
   bool has_formula_ = false;
-  std::uint64_t formulas_without_value_ = 0;
+  std::uint64_t row_without_value_ = 0;
 };
 
 /// A sheet leaves out the empty cells at the end of a row, often states a wrong size, and lists its merges
@@ -296,14 +298,12 @@ result<files::byte_source> open_sheet(const packed_file& file, const std::vector
     if (cells.layout().width == 0 && number != candidates.back()) continue;
     origin.sheet = sheet.name;
     origin.spans = std::exchange(cells.layout().spans, {});
-    if (cells.formulas_without_value() > 0) origin.damage = "formulas have no stored result";
+    if (const auto row = cells.row_of_formula_without_value(); row > 0)
+      return file.refusal("a formula in row " + std::to_string(row) + " of " + title_of(sheet) +
+                          " has no stored result; open the workbook in a spreadsheet, and save it again");
     if (candidates.size() > 1)
       origin.warnings.push_back("only " + title_of(sheet) +
                                 " is read; for another, give --sheet: " + listed_names(origin.sheets));
-    if (const auto count = cells.formulas_without_value(); count > 0)
-      origin.warnings.push_back(
-          "left out " + counted(count, "formula") +
-          " without a stored result; open the workbook in a spreadsheet, and save it again");
     return source_of<sheet_stream>(file, std::move(*parts), number, std::move(cells.layout()));
   }
   return file.refusal("--sheet: no sheet is named " + in_quotes(given.sheet) + "; there are " +

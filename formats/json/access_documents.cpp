@@ -44,9 +44,13 @@ std::string access_document(const access_listing& listing, access_view view) {
     if (view == access_view::users)
       out.objects("users", listing.users, [&](const user_status& user) {
         out.add("name", user.name).add("roles", user.roles).add("has_password", user.has_password);
+        if (user.tag != tag_of_absent) out.add("etag", std::to_string(user.tag));
       });
     if (own || view == access_view::roles)
-      out.objects("roles", listing.roles, [&](auto& one) { add_role(out, one); });
+      out.objects("roles", listing.roles, [&](auto& one) {
+        add_role(out, one);
+        if (!own) out.add("etag", std::to_string(tag_of(one)));
+      });
     if (own || view == access_view::tokens)
       out.objects("tokens", listing.tokens, [&](auto& one) { add_token_status(out, one); });
   });

@@ -7,11 +7,11 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array<std::string_view, 24> collection_members{
-    "prefix",       "index",    "fields",    "embed",   "language",       "synonyms",
-    "tie_break",    "geo",      "html",      "infix",   "boost",          "rules",
-    "collation",    "name",     "documents", "vectors", "ready",          "progress",
-    "memory_bytes", "warnings", "html_text", "model",   "client_vectors", "filter_fields"};
+constexpr std::array<std::string_view, 25> collection_members{
+    "prefix",    "index",          "fields",        "embed",    "language",     "synonyms",  "tie_break",
+    "geo",       "html",           "infix",         "boost",    "rules",        "collation", "name",
+    "documents", "vectors",        "ready",         "progress", "memory_bytes", "warnings",  "html_text",
+    "model",     "client_vectors", "filter_fields", "etag"};
 
 constexpr std::pair<std::string_view, std::vector<std::string> collection_settings::*> list_settings[]{
     {"fields", &collection_settings::fields}, {"synonyms", &collection_settings::synonyms},
@@ -148,6 +148,7 @@ void add_collection(json_writer& out, const collection_status& status) {
   add_contents(out, status);
   out.add("ready", status.ready).add("progress", status.progress());
   out.add("memory_bytes", status.memory_bytes).add("warnings", status.warnings);
+  if (status.tag != tag_of_absent) out.add("etag", std::to_string(status.tag));
 }
 
 } // namespace

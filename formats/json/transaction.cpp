@@ -44,13 +44,21 @@ constexpr std::array<std::pair<std::string_view, compare_op>, 4> operators{{{"==
                                                                             {">", compare_op::greater}}};
 
 result<compare> read_compare(json_node& node, const std::string& where) {
-  auto found = members(node, std::array<std::string_view, 4>{"key", "target", "op", "value"}, where);
+  auto found =
+      members(node, std::array<std::string_view, 5>{"key", "target", "op", "value", "prefix"}, where);
   if (!found) return found.error();
-  auto [key_node, target_node, op_node, value] = *found;
+  auto [key_node, target_node, op_node, value, prefix] = *found;
   compare condition;
-  auto key = read_key(key_node, where);
-  if (!key) return key.error();
-  condition.key = std::move(*key);
+  if (prefix) {
+    const auto bytes = read_json_bytes(*prefix);
+    if (key_node) return wrong(where, "takes either \"key\" or \"prefix\"");
+    if (!bytes) return wrong(where, "\"prefix\" must be a string, or an object with only \"base64\"");
+    narrow_to_prefix(condition.key, condition.end.emplace(), *bytes);
+  } else {
+    auto key = read_key(key_node, where);
+    if (!key) return key.error();
+    condition.key = std::move(*key);
+  }
   auto target = read_name(target_node, targets, where + ".target");
   if (!target) return target.error();
   condition.target = *target;

@@ -60,7 +60,7 @@ void authenticator::set_password(password_change asked, const credentials& from,
     const auto made = hash_password(asked.password);
     if (!made) return cannot_hash(made.error());
     if (asked.edit) return access_change{edit_user{*asked.edit, asked.user.name, {}, *made}};
-    return access_change{put_user{asked.user.name, asked.user.roles, *made}};
+    return access_change{put_user{asked.user.name, asked.user.roles, *made}, asked.if_tag};
   };
   // The listing is refused unless the caller may manage users. It is admitted only then, so that strangers
   // can neither have passwords hashed nor take the slots of administrators.

@@ -24,6 +24,7 @@ struct password_change {
   /// If set, an edit_user with this action is written, which must be `create` or `set_password`, and the
   /// roles of `user` are ignored. Otherwise a put_user is written, which creates or changes the user.
   std::optional<edit_user::action> edit = {};
+  std::optional<definition_tag> if_tag = {}; ///< of a put_user
 };
 
 struct password_result {

@@ -5,6 +5,7 @@
 #include "formats/json/writer.hpp"
 #include "net/http/problems.hpp"
 #include "net/rest/body.hpp"
+#include "net/rest/conditions.hpp"
 #include "net/rest/ends.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"
@@ -132,7 +133,9 @@ parsed<http_call> get_listing(route_request& request) {
 template <class Removal>
 parsed<http_call> delete_named(route_request& request) {
   if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
-  return change_call({Removal{request.target.segments.back()}}, request.options.timeout_ms);
+  auto tag = read_required_tag(request.http);
+  if (!tag) return std::move(tag).response();
+  return change_call({Removal{request.target.segments.back()}, *tag}, request.options.timeout_ms);
 }
 
 parsed<http_call> delete_token(route_request& request) {
@@ -151,7 +154,9 @@ parsed<http_call> put_role(route_request& request) {
   if (const auto warnings = prefix_warnings(*role); !warnings.empty())
     answer.document =
         json_object([&](json_writer& out) { out.add("applied", true).add("warnings", warnings); });
-  return change_call({*std::move(role)}, request.options.timeout_ms, std::move(answer));
+  auto tag = read_required_tag(request.http);
+  if (!tag) return std::move(tag).response();
+  return change_call({*std::move(role), *tag}, request.options.timeout_ms, std::move(answer));
 }
 
 parsed<http_call> put_named_user(route_request& request) {
@@ -165,12 +170,14 @@ parsed<http_call> put_named_user(route_request& request) {
   if (!names) return problem(problems::bad_body, names.error().detail);
   if (roles) user.roles = *names;
   const auto timeout_ms = request.options.timeout_ms;
-  if (auto call = change_call({user}, timeout_ms); !call || !password) return call;
+  auto tag = read_required_tag(request.http);
+  if (!tag) return std::move(tag).response();
+  if (auto call = change_call({user, *tag}, timeout_ms); !call || !password) return call;
 
   const auto text = string_in_body(password, "password");
   if (!text) return problem(problems::bad_body, text.error().detail);
   if (auto valid = validate_password(*text); !valid) return problem(problems::bad_body, valid.error().detail);
-  return password_call(password_change{user, *text}, timeout_ms);
+  return password_call(password_change{user, *text, {}, *tag}, timeout_ms);
 }
 
 parsed<http_call> post_token(route_request& request) {

@@ -65,9 +65,9 @@ parsed<void> check_restraints(const route& by, const http_request& request) {
                        (of_keys ? "; a filter or a dry run goes to POST /v1/search/delete, a list of keys to "
                                   "POST /v1/bulk, and the revision of one key into the header If-Match"
                                 : ""));
-  if (!of_keys && (request.if_match || request.if_none_match))
-    return problem(problems::bad_header,
-                   "If-Match and If-None-Match belong to /v1/kv/{key}; a transaction has compares for that");
+  if (!of_keys && !by.path.ends_with("/{name}") && (request.if_match || request.if_none_match))
+    return problem(problems::bad_header, "If-Match and If-None-Match belong to one key, user, role or "
+                                         "collection; a transaction has compares for that");
   return {};
 }
 

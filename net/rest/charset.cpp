@@ -1,6 +1,8 @@
 #include "net/rest/charset.hpp"
 
+#include "base/assert.hpp"
 #include "base/utf8.hpp"
+#include "formats/files/decoder.hpp"
 #include "formats/json/media_types.hpp"
 
 #include <absl/strings/ascii.h>
@@ -45,14 +47,10 @@ charset charset_of(std::string_view content_type) {
 }
 
 std::string latin1_to_utf8(std::string_view text) {
-  constexpr std::u16string_view from_0x80 = u"€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8DŽ\x8F\x90‘’“”•–—˜™š›œ\x9DžŸ";
-  static_assert(from_0x80.size() == 0x20);
+  std::string bytes{text};
   std::string converted;
-  converted.reserve(text.size());
-  for (const char byte : text) {
-    const char32_t c = static_cast<unsigned char>(byte);
-    append_utf8(c >= 0x80 && c < 0xA0 ? char32_t{from_0x80[c - 0x80]} : c, converted);
-  }
+  const bool is_whole = files::decoder::open("latin1").value().decode(bytes, true, converted);
+  TROUPE_ASSERT(is_whole, "every byte is a character of Windows-1252");
   return converted;
 }
 

@@ -3,6 +3,7 @@
 #include "formats/json/collection_documents.hpp"
 #include "net/http/problems.hpp"
 #include "net/rest/body.hpp"
+#include "net/rest/conditions.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"
 #include "net/rest/write_call.hpp"
@@ -51,6 +52,9 @@ parsed<http_call> change_call(route_request& request, collection_change change) 
   auto exposes = read_flag(request.target, "expose_keys");
   if (!exposes) return std::move(exposes).response();
   change.expose_keys = *exposes;
+  auto tag = read_required_tag(request.http);
+  if (!tag) return std::move(tag).response();
+  change.if_tag = *tag;
   return write_call(request, std::move(change), collection_change_answer{});
 }
 

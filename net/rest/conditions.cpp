@@ -77,6 +77,18 @@ parsed<std::unique_ptr<const conditions>> read_conditions(const http_request& re
   return std::make_unique<const conditions>(conditions{*std::move(match), *std::move(none_match)});
 }
 
+parsed<std::optional<definition_tag>> read_required_tag(const http_request& request) {
+  const auto& match = request.if_match;
+  if (!match && !request.if_none_match) return std::nullopt;
+  if (!match && request.if_none_match == "*") return std::optional{tag_of_absent};
+  if (match == "*" && !request.if_none_match) return std::optional{tag_of_any};
+  const auto tag = match && !request.if_none_match ? read_tag(trim(*match)) : std::nullopt;
+  if (tag && tag->revision.value > tag_of_any) return std::optional{tag->revision.value};
+  return problem(
+      problems::bad_header,
+      "this takes either If-Match with the etag that was read, in quotes, or with *, or If-None-Match: *");
+}
+
 conditional_write make_conditional(const std::string& key, operation write, const conditions* given) {
   using enum conditional_write::applied_if;
   conditional_write made;

@@ -2,6 +2,7 @@
 
 // Entity tags, and the headers If-Match and If-None-Match. For the .cpp files of net/rest only.
 
+#include "command/definition_tag.hpp"
 #include "command/outcome.hpp"
 #include "command/transaction.hpp"
 #include "net/http/parsed.hpp"
@@ -45,6 +46,10 @@ struct conditions {
 
 /// Null when the request has neither header.
 parsed<std::unique_ptr<const conditions>> read_conditions(const http_request& request);
+
+/// The condition of a change of a user, role or collection: one tag or `*` in If-Match, or `*` in
+/// If-None-Match.
+parsed<std::optional<definition_tag>> read_required_tag(const http_request& request);
 
 /// A write of one key that is applied only if its conditions hold.
 struct conditional_write {

@@ -4,6 +4,7 @@
 #include "base/json_cursor.hpp"
 #include "formats/json/members.hpp"
 #include "formats/json/search_call.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/charset.hpp"
@@ -40,8 +41,8 @@ std::string take_patch(http_request& http) {
 
 /// `patch` is empty if the body has none.
 result<filter_call> read_filter_call(json_node& root, bool patches, const std::string& patch) {
-  constexpr std::array<std::string_view, 8> names{"patch",  "dry_run", "strict",  "collection",
-                                                  "prefix", "filter",  "timeout", "cursor"};
+  constexpr std::array<std::string_view, 9> names{
+      "patch", "dry_run", "strict", "until_revision", "collection", "prefix", "filter", "timeout", "cursor"};
   const auto found = members(root, names, "the body");
   if (!found) return found.error();
   if (!patches && (*found)[0] != nullptr) return wrong("patch", "it belongs to /v1/search/patch");
@@ -52,10 +53,14 @@ result<filter_call> read_filter_call(json_node& root, bool patches, const std::s
       return wrong(std::string{names[flag]}, "must be true or false");
   const bool dry_run = (*found)[1] != nullptr && (*found)[1]->truth;
   const bool strict = (*found)[2] == nullptr || (*found)[2]->truth;
+  const auto* bound = (*found)[3];
+  const auto until =
+      bound != nullptr && bound->tag == json_node::kind::number ? parse_u64(bound->text).value_or(0) : 0;
+  if (bound != nullptr && until == 0) return wrong("until_revision", "must be a revision, from 1 on");
   // The others are as in a search.
   json_node others;
   others.tag = json_node::kind::object;
-  for (std::size_t i = 3; i < names.size(); ++i) {
+  for (std::size_t i = 4; i < names.size(); ++i) {
     if ((*found)[i] == nullptr) continue;
     others.names.emplace_back(names[i]);
     others.children.push_back(std::move(*(*found)[i]));
@@ -64,12 +69,13 @@ result<filter_call> read_filter_call(json_node& root, bool patches, const std::s
   if (auto valid = read_search(others, read); !valid) return valid.error();
   const auto& s = read.search;
   // That is what a variable without a value leaves, and the other one alone would change more than was meant.
-  if (((*found)[3] != nullptr && s.collection.empty()) || ((*found)[4] != nullptr && s.prefix.empty()))
+  if (((*found)[4] != nullptr && s.collection.empty()) || ((*found)[5] != nullptr && s.prefix.empty()))
     return wrong("the body", "collection and prefix must not be empty; leave one of them out");
   filter_call call{{{s.collection, s.prefix, s.filter, dry_run, strict}}, read.timeout_ms};
+  if (until != 0) call.change.selected.until = revision_t{until};
   if (patches) call.change.patch = blob{patch};
   call.check = range_check(s.collection + '/' + s.prefix, s.filter, dry_run) ^
-               crc32c(strict ? "strict" + patch : patch);
+               crc32c((strict ? "strict" + patch : patch) + (until != 0 ? std::to_string(until) : ""));
   if (s.cursor.empty()) return call;
   auto cursor = read_cursor(s.cursor);
   if (!cursor || cursor->check != call.check) return wrong("cursor", "it is not from an answer to this body");

@@ -7,9 +7,10 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array<std::string_view, 16> import_flags{
-    "type",    "format", "encoding", "key-field", "row-numbers", "delimiter", "header-line", "columns",
-    "records", "sheet",  "prefix",   "point",     "header-rows", "member",    "max-deletes", "collection"};
+constexpr std::array<std::string_view, 18> import_flags{
+    "type",        "format",  "encoding",    "key-field",  "row-numbers", "delimiter",
+    "header-line", "columns", "records",     "sheet",      "prefix",      "point",
+    "header-rows", "member",  "max-deletes", "collection", "replace",     "merge"};
 /// After a flag they continue the sentence.
 constexpr std::array<std::string_view, 6> words_after_flags{"and", "does", "if", "must", "names", "or"};
 constexpr std::string_view columns_example = "A,B,C";
@@ -49,7 +50,7 @@ void add_parameter(std::string name, std::string_view& rest, import_advice& out)
   std::ranges::replace(name, '-', '_');
   out.text += name;
   std::string value = "true";
-  if (name != "row_numbers") {
+  if (name != "row_numbers" && name != "replace" && name != "merge") {
     if (!rest.starts_with(' ')) return;
     auto after = rest.substr(1);
     const bool quoted = after.starts_with('\'');

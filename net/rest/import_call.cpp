@@ -113,13 +113,28 @@ parsed<void> read_sync_parameters(const http_target& target, import_call& call) 
   return {};
 }
 
+parsed<void> read_overwrite_parameters(const http_target& target, import_call& call) {
+  auto replace = read_flag(target, "replace");
+  if (!replace) return std::move(replace).response();
+  auto merge = read_flag(target, "merge");
+  if (!merge) return std::move(merge).response();
+  auto& reading = call.reading;
+  if (*replace || call.sync) reading.existing = importer::existing_records::replace;
+  if (!*merge) return {};
+  if (*replace || call.sync || reading.row_numbers || reading.vector == importer::former_vector::drop)
+    return problem(problems::bad_parameter,
+                   "merge cannot be combined with replace, sync, row_numbers or vector=drop");
+  reading.existing = importer::existing_records::merge;
+  return {};
+}
+
 parsed<void> read_import_parameters(const http_target& target, import_call& call) {
   auto once = target;
   std::erase_if(once.parameters, [](const auto& one) { return one.first == "type" || one.first == "point"; });
-  if (auto valid =
-          check_parameters(once, {"prefix", "collection", "dry_run", "format", "encoding", "key_field",
-                                  "row_numbers", "delimiter", "header_line", "columns", "records", "sheet",
-                                  "extension", "header_rows", "member", "sync", "max_deletes", "vector"});
+  if (auto valid = check_parameters(once, {"prefix",    "collection",  "dry_run",   "format",      "encoding",
+                                           "key_field", "row_numbers", "delimiter", "header_line", "columns",
+                                           "records",   "sheet",       "extension", "header_rows", "member",
+                                           "sync",      "max_deletes", "vector",    "replace",     "merge"});
       !valid)
     return valid;
   auto dry_run = read_flag(target, "dry_run");
@@ -130,7 +145,7 @@ parsed<void> read_import_parameters(const http_target& target, import_call& call
   call.dry_run = *dry_run;
   reading.row_numbers = *row_numbers;
   for (const auto& [name, value] : target.parameters)
-    if (name != "dry_run" && name != "row_numbers" && name != "sync")
+    if (name != "dry_run" && name != "row_numbers" && name != "sync" && name != "replace" && name != "merge")
       if (auto read = read_import_parameter(name, value, reading); !read) return read;
   if (reading.row_numbers && !reading.key_field.empty())
     return problem(problems::bad_parameter, "row_numbers cannot be combined with key_field");
@@ -147,6 +162,7 @@ parsed<http_call> post_import(route_request& request) {
   auto call = std::make_shared<import_call>();
   if (auto read = read_import_parameters(request.target, *call); !read) return std::move(read).response();
   if (auto read = read_sync_parameters(request.target, *call); !read) return std::move(read).response();
+  if (auto read = read_overwrite_parameters(request.target, *call); !read) return std::move(read).response();
   if (auto read = read_import_headers(request.http, call->reading); !read) return std::move(read).response();
   call->target = request.target;
   // The caller still reads the headers.

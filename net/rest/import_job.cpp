@@ -1,12 +1,16 @@
 #include "net/rest/import_job.hpp"
 
+#include "base/utf8.hpp"
 #include "command/check_vectors.hpp"
 #include "command/request_limits.hpp"
+#include "formats/files/signatures.hpp"
+#include "formats/import/overwrite_check.hpp"
 #include "formats/import/summary.hpp"
 #include "formats/import/target.hpp"
 #include "formats/json/dump_line.hpp"
 #include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
+#include "net/rest/charset.hpp"
 #include "net/rest/import_advice.hpp"
 #include "net/rest/import_writer.hpp"
 #include "net/rest/responses.hpp"
@@ -39,6 +43,8 @@ public:
       if (const auto begun = sync_.emplace(store_of(writer), reading_, call_.max_deletes).begin(); !begun)
         return refused(begun.error());
     if (sync_) reading_.each_stored = std::bind_front(&importer::prefix_sync::each_stored, &*sync_);
+    overwrites_.emplace(store_of(writer).scan, importer::user_rights{permit_.user, permit_.read}, reading_);
+    if (const auto begun = overwrites_->begin(); !begun) return refused(begun.error());
     const auto opened = importer::open_source(
         files::byte_source::of_bytes(std::move(call_.http.body), std::string{name_of_body}), reading_);
     if (!opened) return refused(opened.error());
@@ -64,6 +70,12 @@ private:
   importer::options reading_options() {
     auto reading = call_.reading;
     reading.prefix = permit_.prefix;
+    // Libraries label every body as Latin-1 by default, so that is believed only of text that is not UTF-8.
+    if (const auto& body = call_.http.body;
+        reading.encoding.empty() &&
+        api::charset_of(call_.http.content_type.value_or("")) == api::charset::latin1 &&
+        !files::binary_format_of(body) && !is_utf8(body))
+      reading.encoding = "windows-1252";
     reading.parse_dump_line = [this](std::string_view line) { return parse_dump_line(line); };
     reading.on_question = [this](const importer::question& one) { questions_.push_back(one); };
     reading.bounds.unpacked_bytes_max = import_unpacked_bytes_max;
@@ -149,7 +161,8 @@ private:
     if (auto analysed = from.analyse(unseen); !analysed) return analysed.error();
     const auto each = [this, &from](const importer::item& item) {
       if (sync_) sync_->add(item, from.about());
-      return check_permission(item);
+      const auto permitted = check_permission(item);
+      return permitted ? overwrites_->add(item, from.about()) : permitted;
     };
     auto checked =
         importer::check_items(from, unseen, each, call_.dry_run || (sync_ && !from.about().key_field));
@@ -160,6 +173,8 @@ private:
       if (const auto fits = import_writer::encode(std::move(trial), options_); !fits)
         return error{fits.error().code, to_string(item.where) + ": " + fits.error().detail};
     }
+    if (auto harmless = overwrites_->finish(from.about(), checked->unique_fields); !harmless)
+      return harmless.error();
     return checked;
   }
 
@@ -212,7 +227,7 @@ private:
       const auto wanted = sync_ ? sync_->must_write(item) : result<bool>{true};
       if (!wanted) return refused(wanted.error());
       if (!*wanted) continue;
-      importer::choose_vector(item.operations, call_.reading.vector);
+      importer::apply_write_options(item.operations, reading_.vector, reading_.existing);
       if (auto added = writer.add(std::move(item.operations)); !added) return added;
     }
     if (auto flushed = writer.flush(); !flushed || !sync_) return flushed;
@@ -222,9 +237,6 @@ private:
 
   http_response summary(const importer::source& from, const importer::checked_input& checked,
                         const import_writer& writer) {
-    const auto losses =
-        sync_ ? std::vector<std::string>{} : replacement_warnings(from.about(), writer.replaced());
-    warnings_.insert(warnings_.begin(), losses.begin(), losses.end());
     for (auto& warning : warnings_)
       warning = as_parameters(warning).text;
     if (const auto count = warnings_.size(); count > import_warnings_max) {
@@ -254,6 +266,7 @@ private:
   std::optional<collection_table> models_;
   importer::options reading_;
   std::optional<importer::prefix_sync> sync_;
+  std::optional<importer::overwrite_check> overwrites_;
   std::vector<importer::question> questions_;
   std::optional<http_response> interruption_; ///< why the reading has failed, if the file is not at fault
   std::uint64_t superseded_vectors_ = 0;

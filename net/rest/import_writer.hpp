@@ -51,9 +51,6 @@ public:
 
   /// Returns the number of items that are known to be written.
   std::uint64_t written() const { return bulk_.written(); }
-  /// Returns how many puts are known to have replaced a value. A bulk whose results are hidden, for example
-  /// because the caller may not read one of its keys, is not counted.
-  std::uint64_t replaced() const { return bulk_.replaced(); }
   /// Returns the revision of the last applied bulk, or 0 if there was none.
   revision_t revision() const { return revision_; }
   /// Returns the header lines of the response: Troupe-Revision, and Idempotent-Replayed if every bulk was a

@@ -3,7 +3,6 @@
 #include "base/utf8.hpp"
 #include "command/key_ranges.hpp"
 #include "search/documents/document.hpp"
-#include "search/documents/encodings.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -32,17 +31,9 @@ value_warning warning_about(const put_operation& put, warning_cause cause, const
 }
 
 review review_encoding(const put_operation& put, const value_source& source) {
-  const auto value = put.value.view();
-  const bool is_bytes = put.type == media_type::bytes;
-  const bool is_utf16 = looks_like_utf16(value);
-  if (!is_utf16 && (is_bytes ? !looks_like_legacy_text(value) : source.utf8_checked || is_utf8(value)))
-    return std::nullopt;
+  if (put.type == media_type::bytes || source.utf8_checked || is_utf8(put.value.view())) return std::nullopt;
   return warning_about(put, warning_cause::encoding,
-                       std::string{is_utf16 ? "looks like UTF-16" : "looks like text that is not UTF-8"} +
-                           (is_bytes ? " and is stored as bytes, which are not searched"
-                                     : ", so search does not find its words") +
-                           "; convert it to UTF-8, as with iconv -f " +
-                           (is_utf16 ? "UTF-16" : "WINDOWS-1252") + " -t UTF-8");
+                       "is not UTF-8, so search does not find its words; convert it, as with iconv -t UTF-8");
 }
 
 review review_bytes(const index_scope& scope, const put_operation& put, const value_source& source) {

@@ -94,7 +94,9 @@ collection_listing list_collections(const catalog& from, const collections_reque
     auto& status = out.collections.emplace_back(status_of(from, *row, readable, asked.filter_fields));
     pacing.spend(work_of(status, covers_prefix(readable, row->settings.prefix)));
     // Somebody who writes these settings back has to know.
-    if (keep_readable_keys(status.settings.rules, readable) && sees_all)
+    if (!keep_readable_keys(status.settings.rules, readable))
+      status.tag = tag_of(row->settings);
+    else if (sees_all)
       status.warnings.emplace_back("rules: the keys that you may not read are not shown");
   }
   std::ranges::sort(out.collections, {}, &collection_status::name);

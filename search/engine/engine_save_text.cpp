@@ -27,7 +27,8 @@ std::uint32_t checksum_of(const corpus::entry& d) {
 std::string analysis_of_sample(analyzer& words) {
   constexpr std::string_view sample =
       R"({"title":"The runners' CAFÉS, naïvely: don't e-mail O'Neil@example.org/report.pdf",)"
-      R"("code":["camelCase snake_case C++ 3.14 1,000 v2.0 4070ti","ﬁ Ａ İı Straße Häuser ёлки Σοφός"],)"
+      R"("code":["camelCase snake_case C++ 3.14 1,000 v2.0 4070ti TVs .NET 3,4,5 2×4 ½ ۴ Go를",)"
+      R"("ﬁ Ａ İı Straße Häuser ёлки Σοφός"],)"
       R"("decomposed":"Zu\u0308rich",)"
       R"("other":{"scripts":"東京都 한국어 ภาษาไทย الكتاب שָׁלוֹם हिन्दी 👍🏽","n":4070,"x":-1.5,"b":true}})";
   const auto content = extract({"", sample, media_type::json, {}});

@@ -147,7 +147,9 @@ std::vector<marked_word> find_marks(std::string_view text, const std::vector<tok
   for (std::size_t i = 0; i < words.size(); ++i) {
     const auto& w = words[i];
     if (marks[i]) {
-      out.push_back({w.begin, w.end, *marks[i]});
+      // The denominator of ½ has no bytes, and shares the mark of the numerator.
+      const auto begin = w.begin == w.end ? words[i - 1].begin : w.begin;
+      if (out.empty() || out.back().end <= begin) out.push_back({begin, w.end, *marks[i]});
       continue;
     }
     if (!w.may_have_parts) continue;
@@ -157,7 +159,7 @@ std::vector<marked_word> find_marks(std::string_view text, const std::vector<tok
       auto leaf = leaf_of(analysis.stem(part));
       for (auto& s : leaves.spellings)
         if (!leaf && s.fits(part)) leaf = s.number;
-      if (leaf)
+      if (leaf && (out.empty() || out.back().end <= w.begin + begin))
         out.push_back(
             {w.begin + static_cast<std::uint32_t>(begin), w.begin + static_cast<std::uint32_t>(end), *leaf});
     });

@@ -2,12 +2,13 @@
 
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
+#include "search/words/english_plurals.hpp"
 #include "search/words/language_folding.hpp"
 #include "search/words/stem_cache.hpp"
 #include "search/words/stop_words.hpp"
-#include "search/words/word_break.hpp"
 #include "search/words/word_lists.hpp"
 #include "search/words/word_parts.hpp"
+#include "search/words/word_signs.hpp"
 
 #include <algorithm>
 #include <array>
@@ -30,6 +31,8 @@ constexpr std::array<char, 128> make_lower() {
   return lower;
 }
 constexpr auto lower = make_lower();
+
+constexpr std::string_view fraction_slash = "\u2044";
 
 struct stemmer_closer {
   void operator()(sb_stemmer* s) const { sb_stemmer_delete(s); }
@@ -68,7 +71,7 @@ private:
     if (chunks_.empty() || used_ + std::max(size, stem_cache::word_bytes_max) > chunk_bytes) next_chunk();
     return chunks_[chunk_].get() + std::exchange(used_, used_ + size);
   }
-  void next_chunk() {
+  [[gnu::noinline]] void next_chunk() {
     if (!chunks_.empty()) ++chunk_;
     if (chunk_ == chunks_.size()) chunks_.push_back(std::make_unique<char[]>(chunk_bytes));
     used_ = 0;
@@ -99,7 +102,7 @@ constexpr std::array<std::uint8_t, 128> make_kinds() {
   std::array<std::uint8_t, 128> kinds{};
   for (std::size_t c = 0; c < kinds.size(); ++c)
     kinds[c] = c >= 'A' && c <= 'Z' ? has_capital : c >= 'a' && c <= 'z' ? has_small : 0;
-  kinds['_'] = kinds['.'] = has_separator;
+  kinds['_'] = kinds['.'] = kinds[','] = kinds[';'] = kinds['+'] = has_separator;
   return kinds;
 }
 constexpr auto kinds = make_kinds();
@@ -114,7 +117,8 @@ bool fold_ascii(std::string_view word, folded_word& out) {
     out.bytes[i] = lower[c];
     if (i > 0) found |= kinds[c]; // one capital at the beginning separates nothing
   }
-  return (found & has_separator) != 0 || found == (has_capital | has_small);
+  return (found & has_separator) != 0 || found == (has_capital | has_small) || word.starts_with('.') ||
+         (found != 0 && ascii::is_digit(word.front()));
 }
 
 } // namespace
@@ -146,12 +150,7 @@ struct analyzer::impl {
     folding->normalizeUTF8(0, icu::StringPiece(word.data(), static_cast<std::int32_t>(word.size())), sink,
                            nullptr, status);
     if (U_FAILURE(status)) scratch.clear();
-    // NFKC does not map the curved apostrophe to the straight one, although they mean the same in a word.
-    constexpr std::string_view curved = "\u2019";
-    for (auto at = scratch.find(curved); at != std::string::npos; at = scratch.find(curved, at)) {
-      scratch[at] = '\'';
-      scratch.erase(at + 1, curved.size() - 1);
-    }
+    unify_forms(scratch);
   }
 
   /// The same by the rules of the language.
@@ -161,7 +160,7 @@ struct analyzer::impl {
     fold_case(spelt);
   }
 
-  void fold_unicode(std::string_view word, folded_word& out) {
+  [[gnu::noinline]] void fold_unicode(std::string_view word, folded_word& out) {
     word = cut_utf8(word, word_bytes_max);
     if (is_turkish) {
       lower_turkish_i(spelt.assign(word), "i");
@@ -188,20 +187,23 @@ struct analyzer::impl {
       if (is_turkish && bytes.find('I') != std::string_view::npos) fold_unicode(bytes, out);
     } else {
       fold_unicode(bytes, out);
-      may_have_parts = bytes.find_first_of("_.") != std::string_view::npos;
+      may_have_parts =
+          bytes.find_first_of("_.") != std::string_view::npos || part_rule::may_have_pieces(bytes);
     }
     if (!articles.empty()) drop_article(out);
     return may_have_parts;
   }
 
   /// Valid until the next call.
-  std::string_view stem(std::string_view folded) {
+  [[gnu::noinline]] std::string_view stem(std::string_view folded) {
     if (!stemmer) return folded;
     const auto* bytes = sb_stemmer_stem(stemmer.get(), reinterpret_cast<const sb_symbol*>(folded.data()),
                                         static_cast<int>(folded.size()));
     const auto size = sb_stemmer_length(stemmer.get());
-    if (bytes != nullptr && size > 0)
-      folded = {reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size)};
+    if (bytes != nullptr && size > 0) {
+      const std::string_view made{reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size)};
+      folded = is_english ? with_english_plural(folded, made, lists.words) : made;
+    }
     if (has_second_terms && without_accents &&
         std::ranges::any_of(folded, [](char c) { return (c & 0x80) != 0; })) {
       remove_accents(folded, bare);
@@ -211,7 +213,7 @@ struct analyzer::impl {
   }
 
   /// Removes an article that is joined to the word: "l'avion" is "avion".
-  void drop_article(folded_word& word) {
+  [[gnu::noinline]] void drop_article(folded_word& word) {
     const auto apostrophe = word.view().find('\'');
     if (apostrophe == std::string_view::npos || apostrophe + 1 == word.size) return;
     if (std::ranges::find(articles, word.view().substr(0, apostrophe)) == articles.end()) return;
@@ -243,7 +245,7 @@ struct analyzer::impl {
 
   /// For the last token, which is the word that was folded last.
   template <bool with_terms>
-  void add_second_term(const folded_word& folded, std::vector<token>& out) {
+  [[gnu::noinline]] void add_second_term(const folded_word& folded, std::vector<token>& out) {
     if (has_umlaut_e && accented == folded.view() && lists.words.contains(accented)) return; // as in "Poet"
     spell_for_second_term(language, accented);
     if (accented == folded.view() || accented.size() > term_bytes_max) return;
@@ -259,18 +261,38 @@ struct analyzer::impl {
       out.push_back(second);
   }
 
-  /// `with_terms` false: with the parts of words instead.
+  /// A fraction such as ½ is two words, as 1/2 is. The second has no bytes of its own. Returns whether the
+  /// word is a fraction.
+  [[gnu::noinline]] bool add_fraction(std::string_view folded, const word_range& range, bool with_terms,
+                                      std::uint32_t& position, std::vector<token>& out) {
+    const auto slash = folded.find(fraction_slash);
+    if (slash == std::string_view::npos || slash == 0 || slash + fraction_slash.size() == folded.size())
+      return false;
+    const auto end = static_cast<std::uint32_t>(range.end);
+    auto begin = static_cast<std::uint32_t>(range.begin);
+    for (const auto number : {folded.substr(0, slash), folded.substr(slash + fraction_slash.size())}) {
+      const auto word = arena.keep(number.data(), number.size());
+      const auto term = with_terms ? stem(word) : std::string_view{};
+      out.push_back({word, with_terms ? arena.keep(term.data(), term.size()) : term, position++,
+                     std::exchange(begin, end), end, false});
+    }
+    return true;
+  }
+
+  /// `with_terms` false: with the parts of words instead. All that most words need is inlined here, and the
+  /// rest is marked so that it is not.
   template <bool with_terms>
-  void read(std::string_view text, std::vector<token>& out) {
+  [[gnu::flatten]] void read(std::string_view text, std::vector<token>& out) {
     out.clear();
     arena.clear();
     text = text.substr(0, std::numeric_limits<std::uint32_t>::max());
     word_range range;
     folded_word folded;
     std::uint32_t position = 0;
-    for (std::size_t at = 0; find_word(text, at, range); at = range.end) {
+    for (std::size_t at = 0; find_word_with_signs(text, at, range); at = range.end) {
       const bool may_have_parts = fold(text, range, folded);
       if (folded.size == 0) continue; // the word has only invisible characters
+      if (!range.ascii && add_fraction(folded.view(), range, with_terms, position, out)) continue;
       const auto add = [&](std::size_t begin, std::size_t end) {
         const auto word = arena.keep_padded(folded.bytes.data(), folded.size);
         const auto term = with_terms ? term_of(folded, word) : std::string_view{};
@@ -347,7 +369,7 @@ void analyzer::analyze_query(std::string_view text, std::vector<token>& out) {
 
 std::string analyzer::fold(std::string_view word) {
   word_range only, second;
-  if (!find_word(word, 0, only) || find_word(word, only.end, second)) return {};
+  if (!find_word_with_signs(word, 0, only) || find_word(word, only.end, second)) return {};
   folded_word folded;
   impl_->fold(word, only, folded);
   return std::string{folded.view()};

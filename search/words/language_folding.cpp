@@ -1,5 +1,7 @@
 #include "search/words/language_folding.hpp"
 
+#include "base/utf8.hpp"
+
 #include <unicode/normalizer2.h>
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
@@ -40,7 +42,38 @@ bool is_latin(UChar32 c) {
   return c < 0x250 || (c >= 0x1E00 && c < 0x1F00);
 }
 
+/// Returns 0 for a character that is left out.
+char32_t unified_form(char32_t c) {
+  switch (c) {
+  case 0x2019: return '\'';   // the curved apostrophe
+  case 0x00D7: return 'x';    // the multiplication sign
+  case 0x06CC: return 0x064A; // Persian yeh
+  case 0x06A9: return 0x0643; // Persian kaf
+  case 0x066B: return '.';    // the Arabic decimal separator
+  case 0x066C: return ',';    // the Arabic thousands separator
+  default: break;
+  }
+  if (c >= 0x1F3FB && c <= 0x1F3FF) return 0; // the skin tones of emoji
+  const auto digit = c < 0x660 ? -1 : u_charDigitValue(static_cast<UChar32>(c));
+  return digit < 0 ? c : U'0' + static_cast<char32_t>(digit);
+}
+
 } // namespace
+
+void unify_forms(std::string& word) {
+  for (std::size_t at = 0; at < word.size();) {
+    const auto c = decode_utf8(word, at);
+    const auto unified = c.size == 1 ? c.value : unified_form(c.value);
+    if (unified == c.value) {
+      at += c.size;
+      continue;
+    }
+    std::string other;
+    if (unified != 0) append_utf8(unified, other);
+    word.replace(at, c.size, other);
+    at += other.size();
+  }
+}
 
 std::string_view full_name(std::string_view language) {
   constexpr std::pair<std::string_view, std::string_view> names[]{

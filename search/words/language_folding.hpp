@@ -9,6 +9,10 @@
 
 namespace troupe::search {
 
+/// Gives one form to characters that differ by keyboard, and that NFKC keeps apart: apostrophes, the digits
+/// of all scripts, Persian and Arabic letters, and emoji with skin tones.
+void unify_forms(std::string& word);
+
 /// The name of a language that libstemmer also knows by a short one ("fr", "fra").
 std::string_view full_name(std::string_view language);
 

@@ -39,8 +39,10 @@ int break_class(code_point c) {
 
 bool makes_word(code_point c) {
   const auto value = static_cast<UChar32>(c.value);
+  // The signs before the arrows, such as ® and ™, are rather punctuation.
+  constexpr UChar32 first_emoji = 0x2190;
   return c.valid && ((U_GET_GC_MASK(value) & (U_GC_L_MASK | U_GC_N_MASK)) != 0 ||
-                     u_hasBinaryProperty(value, UCHAR_EMOJI_PRESENTATION) != 0);
+                     (value >= first_emoji && u_hasBinaryProperty(value, UCHAR_EMOJI) != 0));
 }
 
 bool is_line_end(int k) {

@@ -1,11 +1,16 @@
 #pragma once
 
-// The parts of names that word boundaries leave whole: snake_case, camelCase, report.pdf, example.com.
+// The parts of names that word boundaries leave whole: snake_case, camelCase, report.pdf, example.com. So are
+// the numbers of 38,40,42 and 120x170, and a foreign word with a Korean particle: Python을.
 
+#include "base/ascii.hpp"
+
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 namespace troupe::search {
 
@@ -22,7 +27,7 @@ constexpr kind kind_of(std::size_t c) {
   if (c >= '0' && c <= '9') return digit;
   if (c >= 'A' && c <= 'Z') return upper;
   if (c >= 'a' && c <= 'z') return lower;
-  return c == '_' ? underscore : c == '.' ? dot : other;
+  return c == '_' || c == '+' ? underscore : c == '.' ? dot : other;
 }
 
 /// Whether a part ends before the character in the middle.
@@ -47,12 +52,24 @@ inline constexpr auto ends = [] {
   return all;
 }();
 
-} // namespace part_rule
+struct piece {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+};
 
-/// Calls use(begin, end) for each part of an ASCII word, in order; never if it has only one. Parts end at
-/// underscores, at dots that are not between digits, and where a capital letter begins a new one.
+/// Whether pieces_of() may find any. These bytes begin the syllables of Korean.
+inline bool may_have_pieces(std::string_view word) {
+  return (!word.empty() && ascii::is_digit(word.front())) ||
+         std::ranges::any_of(word, [](unsigned char c) { return c >= 0xEA && c <= 0xED; });
+}
+/// Divides a word between the numbers of a list or of a size, and between Korean and Latin script. Returns
+/// nothing for a word of one piece.
+std::vector<piece> pieces_of(std::string_view word);
+
+/// Parts end at underscores, at dots that are not between digits, and where a capital letter begins a new
+/// one.
 template <class Use>
-void each_part(std::string_view word, Use use) {
+void each_part_of_name(std::string_view word, Use use) {
   std::size_t begin = 0;
   const auto end_part = [&](std::size_t end) {
     if (end - begin >= part_letters_min && end - begin < word.size()) use(begin, end);
@@ -71,6 +88,25 @@ void each_part(std::string_view word, Use use) {
     begin = found == part_rule::end::separator ? i + 1 : i;
   }
   if (begin < word.size()) end_part(word.size());
+  if (word.size() > 4 && (word.ends_with(".NET") || word.ends_with(".Net")))
+    use(word.size() - 4, word.size());
+}
+
+} // namespace part_rule
+
+/// Calls use(begin, end) for each part of a word; never if it has only one. A part may overlap the one
+/// before it.
+template <class Use>
+void each_part(std::string_view word, Use use) {
+  const auto pieces =
+      part_rule::may_have_pieces(word) ? part_rule::pieces_of(word) : std::vector<part_rule::piece>{};
+  if (pieces.empty()) return part_rule::each_part_of_name(word, use);
+  for (const auto& one : pieces) {
+    use(one.begin, one.end);
+    part_rule::each_part_of_name(
+        word.substr(one.begin, one.end - one.begin),
+        [&](std::size_t begin, std::size_t end) { use(one.begin + begin, one.begin + end); });
+  }
 }
 
 } // namespace troupe::search

@@ -351,7 +351,8 @@ access_listing access_table::list(const access_request& asked, caller_id caller)
     if (all || (chosen && chosen->has_role(role->name))) out.roles.push_back(*role);
   for (auto& user : c.users.rows) {
     if (!all && user.get() != chosen) continue;
-    out.users.push_back({user->name, user->roles, user->password.has_value()});
+    out.users.push_back(
+        {user->name, user->roles, user->password.has_value(), {}, tag_of(user->roles, user->password)});
     if (caller == member_caller) out.users.back().password = user->password;
   }
   for (auto& t : c.tokens.rows)
@@ -360,7 +361,21 @@ access_listing access_table::list(const access_request& asked, caller_id caller)
   return out;
 }
 
+bool access_table::has_tag_for(const access_change& change) const {
+  const auto present = [this]<class Change>(const Change& what) {
+    if constexpr (std::is_same_v<Change, access_role> || std::is_same_v<Change, remove_role>) {
+      if (what.name == admin_name) return tag_of(admin_role());
+      if (const auto* role = now().roles.find(what.name)) return tag_of(*role);
+    } else if constexpr (std::is_same_v<Change, put_user> || std::is_same_v<Change, remove_user>) {
+      if (const auto* user = now().users.find(what.name)) return tag_of(user->roles, user->password);
+    }
+    return tag_of_absent;
+  };
+  return !change.if_tag || tag_holds(change.if_tag, std::visit(present, change.what));
+}
+
 outcome access_table::apply(const access_change& change, index_t entry) {
+  if (!has_tag_for(change)) return outcome::tag_differs;
   auto next = std::make_shared<content>(now());
   const auto code = std::visit([&](auto& what) { return next->apply(what, entry); }, change.what);
   if (code != outcome::applied) return code;

@@ -59,6 +59,8 @@ public:
   /// Precondition: `caller` may ask this.
   access_listing list(const access_request& asked, caller_id caller) const;
 
+  /// Whether the user or role has the tag that the change requires, if it requires one.
+  bool has_tag_for(const access_change& change) const;
   /// Changes nothing unless the outcome is `applied`. Precondition: validate() accepts the change.
   outcome apply(const access_change& change, index_t entry);
 

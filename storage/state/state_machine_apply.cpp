@@ -200,6 +200,7 @@ command_result state_parts::apply(const access_change& changed, caller_id author
 }
 
 command_result state_parts::apply(collection_change changed, caller_id author) {
+  if (!embedding->collections().has_tag_for(changed)) return answer(outcome::tag_differs);
   if (level >= levels::lossless_writes) {
     auto verdict = embedding->collections().complete(changed, embedding->state().model);
     verdict.revision = keys->revision();

@@ -144,6 +144,8 @@ TEST(import_types, the_list_type_splits_cells_at_separators_and_reads_bracketed_
   EXPECT_EQ(values_of({"red|blue", "a, b", " x | | y "}, list), R"(["red","blue"]|["a, b"]|["x","y"]|)");
   EXPECT_EQ(values_of({"red, blue", "", "3,7"}, list), R"(["red","blue"]||["3","7"]|)");
   EXPECT_EQ(values_of({"['a, b', 'it\\'s']", "[1, 2]", "[]"}, list), R"(["a, b","it's"]|[1,2]|[]|)");
+  EXPECT_EQ(values_of({R"({vip,""late fee""})", "{}", "{{a,NULL},{b,c}}"}, list),
+            R"(["vip","late fee"]|[]|["a","b","c"]|)");
   EXPECT_THAT(read_text(R"([{"v":"a;b"},{"v":["c"]}])", list).records,
               ElementsAre(R"(1 {"v":["a","b"]})", R"(2 {"v":["c"]})"));
 }
@@ -169,25 +171,34 @@ TEST(import_tables, markdown_sql_and_prose_are_not_read_as_tables) {
   EXPECT_EQ(read_text("set,query\na,b\nc,INSERT INTO t\n").records.size(), 2U);
 }
 
-TEST(import_tables, windows_1252_is_detected_only_for_western_european_text) {
-  const std::vector<std::pair<std::string, std::string>> western{{"Caf\351 cr\350me", "Café crème"},
-                                                                 {"Gr\366\337e \334bel", "Größe Übel"},
-                                                                 {"S\343o Paulo", "São Paulo"},
-                                                                 {"\223it\222s\224 5 \200", "“it’s” 5 €"},
-                                                                 {"Espa\361a", "España"},
-                                                                 {"K\370benhavn m\262", "København m²"}};
-  for (const auto& [bytes, text] : western) {
-    const auto read = read_text("a,b\n" + bytes + ",x\n");
-    EXPECT_THAT(read.records, ElementsAre(HasSubstr(text))) << read.refusal;
-    EXPECT_EQ(read.about.encoding, "windows-1252");
-    EXPECT_THAT(read.warnings, HasSubstr("--encoding"));
-  }
-  // Russian, Polish, Czech, Turkish and Japanese; Mac OS and DOS; UTF-8 with a wrong byte.
-  for (const std::string other :
-       {"\314\356\361\352\342\340", "\243\363d\237 Wroc\263aw", "Dvo\370\341k", "Plze\362 m\354sto",
-        "\375\376\375k", "\223\214\213\236", "caf\216", "M\204dchen", "R\356ga C\347sis",
-        "caf\303\251 caf\351", "caf\351 caf\303\251"})
-    EXPECT_THAT(read_text("a,b\n" + other + ",x\n").refusal, HasSubstr("--encoding")) << other;
+TEST(import_tables, text_that_is_not_utf_8_is_refused_until_its_encoding_is_named) {
+  const std::string western = "a,b\nCaf\351 5 \200,x\n";
+  EXPECT_THAT(read_text(western).refusal, AllOf(HasSubstr("line 2, column 4"),
+                                                HasSubstr("--encoding windows-1252 is what Excel writes")));
+  EXPECT_THAT(read_text(western, {.encoding = "latin1"}).records, ElementsAre(HasSubstr("Café 5 €")));
+  const std::string wide{"a\0,\0b\0\n\0x\0,\0y\0\n\0", 16};
+  EXPECT_THAT(read_text(wide).refusal, HasSubstr("--encoding utf-16le"));
+  EXPECT_THAT(read_text(wide, {.encoding = "utf-16le"}).records, ElementsAre(R"(1 {"a":"x","b":"y"})"));
+}
+
+TEST(import_types, codes_say_nothing_about_the_decimal_mark_of_quantities) {
+  EXPECT_THAT(read_text("article,kg\n704.123.580,1.250\n").records,
+              ElementsAre(R"(1 {"article":"704.123.580","kg":1.250})"));
+  EXPECT_THAT(read_text("a\tkg\n704.123.580\t1.250\n102.334.001\t3\n").records,
+              ElementsAre(R"(1 {"a":"704.123.580","kg":1.250})", R"(2 {"a":"102.334.001","kg":3})"));
+  EXPECT_THAT(read_text("article;kg\n704.123.580;1.250\n").refusal, HasSubstr("--type kg=number"));
+  EXPECT_THAT(read_text("article;kg;price\n704.123.580;1.250;12,50\n").records,
+              ElementsAre(R"(1 {"article":"704.123.580","kg":1250,"price":12.50})"));
+  EXPECT_THAT(read_text("version,n\n3.10,\"1,250\"\n").refusal, HasSubstr("--type n=number"));
+}
+
+TEST(import_types, versions_stay_text_and_prices_stay_numbers) {
+  EXPECT_EQ(values_of({"3.1", "3.9", "3.10"}), R"("3.1"|"3.9"|"3.10"|)");
+  EXPECT_EQ(values_of({"3.9", "3.10", "3.11"}), R"("3.9"|"3.10"|"3.11"|)");
+  EXPECT_THAT(read_text("apiVersion,w\n1.20,x\n").records, ElementsAre(HasSubstr(R"("1.20")")));
+  EXPECT_EQ(values_of({"3.10", "4.20", "12"}), "3.10|4.20|12|");
+  EXPECT_EQ(values_of({"3.1", "3.10", "3.99"}), "3.1|3.10|3.99|");
+  EXPECT_THAT(read_text("price,w\n3.1,x\n3.10,y\n").records, testing::Contains(HasSubstr(":3.10,")));
 }
 
 TEST(import_types, the_last_cell_of_a_long_column_can_decide_its_date_format) {
@@ -208,11 +219,12 @@ TEST(import_tables, finds_the_header) {
   const std::string table = "id,name,n\n1,a,5\n2,b,6\n";
   for (const std::string above :
        {"", "Films\n", "Films; all, by name\n\n", "Films,,\n,,\n", "sep=,\n", "Exported,2024-03-19\nBy,Ada\n",
-        "By:,Ada,\n", ",Details,\n", "# by x, y, z\n# two\n", "Sales report,Q1 2024,draft\n\n"}) {
+        "By:,Ada,\n", "Films of Oslo, Norway, and more\n", "# by x, y, z\n# two\n",
+        "Sales report,Q1 2024,draft\n\n"}) {
     const auto read = read_text(above + table);
     EXPECT_THAT(read.records, ElementsAre(R"(1 {"id":1,"name":"a","n":5})", R"(2 {"id":2,"name":"b","n":6})"))
         << above << read.refusal;
-    EXPECT_EQ(read.warnings.empty(), above != ",Details,\n") << read.warnings; // an upper header row
+    EXPECT_EQ(read.warnings, "");
   }
   EXPECT_EQ(read_text("Exported,2024-03-19\n\nid,n\n1,5\n").about.header_line, 3u);
   EXPECT_THAT(read_text("land,2019,2020\nx,5,6\n").records,
@@ -220,27 +232,6 @@ TEST(import_tables, finds_the_header) {
   EXPECT_THAT(read_text(",a\n0,x\n").records, ElementsAre(R"(1 {"column_1":0,"a":"x"})"));
   EXPECT_THAT(read_text("a,b\nc,d\ne,f\n", {.header_line = 2}).records,
               ElementsAre(R"(1 {"c":"e","d":"f"})"));
-}
-
-TEST(import_tables, a_doubtful_header_is_reported) {
-  for (const auto* table :
-       {"name\nSmith, Ada\nJones, Bob\nMiller, Cy\n", "name,,,\nAda,Paris,x,y\nBob,Rome,u,v\n",
-        "name,size,w\nAda,small,x\n\nBob,large,y\nCy,5,z\n"})
-    EXPECT_THAT(read_text(table).warnings,
-                AllOf(HasSubstr("\"name\" in line 1"), HasSubstr("--header-line 1")));
-  const std::string table = "name,city,land\nAda,Paris,France\nBob,Rome,Italy\n";
-  EXPECT_THAT(read_text("Sales report,Q1 2024,draft\n\n" + table).warnings, HasSubstr("--header-line 3"));
-  EXPECT_EQ(read_text("People\n\n" + table).warnings, "");
-  EXPECT_EQ(read_text("People\n" + table, {.header_line = 2}).warnings, "");
-  EXPECT_THAT(read_text("Ada,Paris\nBob,Paris\n").warnings, HasSubstr("\"Paris\" looks like a value"));
-  EXPECT_THAT(read_text("Ada,a@example.com\nBob,b@example.com\n").warnings, HasSubstr("--columns"));
-}
-
-TEST(import_tables, rows_between_stray_quotation_marks_are_reported) {
-  for (const auto* table : {"id\tv\n1\t\"said hi\n2\tx\n3\theight 5\"\n4\ty\n",
-                            "id,v,w\n1,\"said hi,a\n2,x,b\n3,height 5\",c\n4,y,d\n"})
-    EXPECT_THAT(read_text(table).warnings, HasSubstr("lines 2 to 4")) << table;
-  EXPECT_EQ(read_text("id,v\n1,\"Dear Ada,\nhello\"\n2,\"a\nb\"\n").warnings, "");
 }
 
 TEST(import_tables, line_breaks_in_cells_do_not_favour_another_delimiter) {

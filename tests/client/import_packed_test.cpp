@@ -18,7 +18,7 @@ constexpr std::array compressions{packing::gzip, packing::zstd, packing::xz, pac
 std::string table_of(int rows) {
   std::string table = "id,name\n";
   for (int row = 0; row < rows; ++row)
-    table += std::to_string(row) + ",caf\xE9 " + std::to_string(row * 7'919 % 10'007) + "\n";
+    table += std::to_string(row) + ",café " + std::to_string(row * 7'919 % 10'007) + "\n";
   return table;
 }
 
@@ -95,14 +95,16 @@ TEST(import_workbooks, numbers_booleans_strings_and_formula_results_are_read_fro
              row_of(
                  "<c><v>1</v></c><c t='s'><v>0</v></c><c><v>9.9900000000000002</v></c><c t='b'><v>1</v></c>" +
                  text_cell("3,7")) +
-             row_of("<c><f>A4+1</f><v>2</v></c><c r='C5'><v>1.234</v></c><c><f>B1</f></c>")}},
+             row_of("<c><f>A4+1</f><v>2</v></c><c r='C5'><v>1.234</v></c>")}},
        "<si><r><t>a &quot;b&quot;,</t></r><r><t>_x000D_\nc_d</t></r><rPh><t>no</t></rPh></si>"});
   EXPECT_THAT(read.records,
               ElementsAre(R"(1 {"id":1,"long name":"a \"b\",\nc_d","price":9.99,"seen":true,"sizes":"3,7"})",
                           R"(2 {"id":2,"price":1.234})"))
       << read.refusal;
   EXPECT_EQ(read.about.header_line, 3U);
-  EXPECT_THAT(read.warnings, AllOf(HasSubstr("1 formula"), testing::Not(HasSubstr("fewer cells"))));
+  EXPECT_THAT(read.warnings, testing::Not(HasSubstr("fewer cells")));
+  EXPECT_THAT(read_book({{{"S", row_of(text_cell("v")) + row_of("<c><f>B1</f></c>")}}}).refusal,
+              HasSubstr("a formula in row 2"));
 }
 
 TEST(import_workbooks, the_cell_format_decides_whether_a_number_is_a_date_a_code_or_a_quantity) {
@@ -168,14 +170,13 @@ TEST(import_workbooks, an_inline_string_wins_over_a_value) {
                 ElementsAre(R"(1 {"v":"tea"})"));
 }
 
-TEST(import_workbooks, an_upper_header_row_gets_a_warning_or_is_joined_on_request) {
+TEST(import_workbooks, an_upper_header_row_is_refused_or_joined_on_request) {
   const workbook_sample book{
       {{"S", row_of(text_cell("id") + text_cell("Price")) +
                  row_of("<c/>" + text_cell("net") + text_cell("gross") + text_cell("note")) +
                  row_of("<c><v>1</v></c><c><v>2</v></c><c><v>3</v></c>" + text_cell("x")) +
                  "<mergeCell ref='A1:A2'/><mergeCell ref='B1:C1'/>"}}};
-  EXPECT_THAT(read_book(book).warnings,
-              AllOf(HasSubstr("line 1"), HasSubstr("skipped"), HasSubstr("--header-rows 2")));
+  EXPECT_THAT(read_book(book).refusal, HasSubstr("--header-rows 2"));
   EXPECT_THAT(read_book(book, {.header_rows = 2}).records,
               ElementsAre(R"(1 {"id":1,"Price net":2,"Price gross":3,"note":"x"})"));
 }

@@ -54,13 +54,21 @@ TEST(import_suggestions, a_unique_column_is_offered_but_not_chosen) {
   EXPECT_THAT(hints_for("id,sku\n1,a\n1,b\n"), HasSubstr("--key-field sku"));
 }
 
+TEST(import_suggestions, lists_and_amounts_in_one_currency_are_offered_their_types) {
+  EXPECT_THAT(hints_for("id,tags,price\n1,red|blue,$5.50\n2,red,$7\n"),
+              testing::AllOf(HasSubstr("--type tags=list"), HasSubstr("--type price=number")));
+  EXPECT_THAT(hints_for("id;tags;price\n1;red, blue;5 EUR\n2;red;7 EUR\n3;blue, red, tan;\n"),
+              testing::AllOf(HasSubstr("--type tags=list"), HasSubstr("--type price=number")));
+  EXPECT_EQ(hints_for("id;at;price;share\n1;Oslo, Norway;$5;5%\n2;Bergen, Norway;£7;6%\n"), "");
+}
+
 TEST(import_suggestions, header_rows_are_joined_whichever_is_detected) {
   for (const std::string header : {",Price,\nid,net,gross\n", "id,Price,\n,net,gross\n",
                                    "Our list,,\nid,Price,\n,net,gross\n", "id,Price,Price\nid,net,gross\n"}) {
     EXPECT_THAT(read_text(header + "1,2,3\n", {.header_rows = 2}).records,
                 ElementsAre(R"(1 {"id":1,"Price net":2,"Price gross":3})"))
         << header;
-    EXPECT_THAT(read_text(header + "1,2,3\n", {.row_numbers = true}).warnings, HasSubstr("--header-rows 2"))
+    EXPECT_THAT(read_text(header + "1,2,3\n", {.row_numbers = true}).refusal, HasSubstr("--header-rows 2"))
         << header;
   }
   EXPECT_THAT(read_text("a,b\n", {.header_rows = 2}).refusal, HasSubstr("fewer than 2 rows"));

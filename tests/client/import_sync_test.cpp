@@ -116,8 +116,8 @@ TEST_F(import_sync, a_doubtful_file_changes_nothing_whatever_the_limit) {
                                           {first_three_ + "4", "cut off"},
                                           {"id,v\n1,aa\n2,bb\n3,c", "no line break"},
                                           {"id,v\n1,aa\n2\n3,cc\n", "fewer cells"},
-                                          {"id,v\n1,aa\n2,\"bb\n3,cc\"\n4,dd\n", "quotation marks join"},
-                                          {"1,aa\n\nid,v\n2,bb\n3,cc\n4,dd\n", "above the header"}})
+                                          {"id,v\n1,aa\n2,\"bb\n3,cc\"\n4,dd\n", "swallows"},
+                                          {"1,aa\n\nid,v\n2,bb\n3,cc\n4,dd\n", "a table above"}})
     EXPECT_THAT(sync(file, 100), HasSubstr(why)) << file;
   for (const auto* changed : {"id,v\n1,aa\n", "id,v\n1,x\n"}) {
     second_reading_ = changed;
@@ -169,7 +169,7 @@ TEST_F(import_sync, a_column_keeps_its_type_also_if_every_row_changes) {
 TEST_F(import_sync, a_date_format_that_is_inferred_from_one_cell_gets_a_warning) {
   begin_with({"04/03/2024", "19/03/2024"});
   sync_cells({"03/04/2024", "01/02/2024"});
-  EXPECT_THAT(warnings_, HasSubstr("corrected instead, repeat the sync with --type v=date-dmy"));
+  EXPECT_THAT(warnings_, HasSubstr("corrected instead, repeat the import with --type v=date-dmy"));
 }
 
 TEST_F(import_sync, an_unchanged_cell_that_gets_a_new_value_from_a_new_date_format_gets_a_warning) {

@@ -90,7 +90,8 @@ TEST(text_reader, characters_and_line_ends_may_span_two_chunks) {
   for (const auto form : forms) {
     for (std::size_t back = 1; back < 14; ++back) {
       const std::u32string front(chunk_bytes / form.unit_bytes - back, U'a');
-      EXPECT_EQ(text_of(encoded(front + U"😀\r\n\uFEFFb\uFEFF", form)), encoded(front + U"😀\nb\uFEFF"));
+      EXPECT_EQ(text_of(encoded(U"\uFEFF" + front + U"😀\r\n\uFEFFb\uFEFF", form)),
+                encoded(front + U"😀\nb\uFEFF"));
     }
   }
 }
@@ -109,7 +110,7 @@ TEST(text_reader, a_named_encoding_is_used_unless_the_file_has_a_byte_order_mark
   EXPECT_EQ(text_of("caf\x8E", "macintosh"), "café");
   EXPECT_EQ(text_of("\x8C\xEA", "Shift_JIS"), "語");
   EXPECT_EQ(text_of(encoded(U"語", {2, false}), "utf-16le"), "語");
-  EXPECT_EQ(text_of(encoded(U"café", {2, false}), "utf-16"), "café");
+  EXPECT_EQ(text_of(encoded(U"\uFEFFcafé", {2, false}), "utf-16"), "café");
   EXPECT_EQ(text_of(encoded(U"\uFEFFcafé"), "latin1"), "café");
   EXPECT_THAT(text_of("a", "klingon"), HasSubstr("error: f: the encoding klingon is unknown"));
   EXPECT_THAT(text_of("a", "../x"), HasSubstr("not the name of an encoding"));

@@ -127,6 +127,12 @@ inline blob many_passages() {
   return encode_vectors({std::vector<passage>(count), std::vector<float>(2 * count, 1)});
 }
 
+/// Commands of format version 22, each for one reason.
+inline std::vector<command> level_27_commands() {
+  return {{{}, {}, access_change{remove_role{"r"}, 7}},
+          {{}, {}, collection_change{.name = "c", .settings = {}, .if_tag = tag_of_absent}}};
+}
+
 /// Commands of format version 21, each for one reason.
 inline std::vector<command> level_26_commands() {
   const add_token lasting{{{1, 2, 3, 4}}, "admin", "first", 1, add_token::never};

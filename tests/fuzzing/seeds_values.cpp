@@ -152,6 +152,12 @@ void make_retrieval_seeds(const seed_sink& keep) {
     entries += entry_of(0, 1, c);
   }
   keep("apply", "level-26", entries);
+  entries += entry_of(0, 1, {{}, {}, raise_feature_level{levels::definition_tags}});
+  for (int number = 0; const auto& c : samples::level_27_commands()) {
+    keep("commands", "level-27-" + std::to_string(number++), '\0' + std::string(encode_command(c).view()));
+    entries += entry_of(0, 1, c);
+  }
+  keep("apply", "level-27", entries);
   std::vector<request> searches;
   for (const auto& one : samples::retrievals())
     searches.push_back({1, 500, one});

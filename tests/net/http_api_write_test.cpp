@@ -221,6 +221,7 @@ TEST_F(http_api_test, translates_and_renders_transactions) {
   const auto call = accepted(post("/v1/txn", R"({
     "compare":[{"key":"a","target":"value","op":"==","value":"x"},
                {"key":"b","target":"mod_revision","op":"<","value":18446744073709551615},
+               {"prefix":"p/","target":"version","op":"<","value":2},
                {"key":"c","target":"exists","op":"!=","value":true}],
     "success":[{"put":{"key":"a","value":[1]}},{"get":{"key":"a"}},{"get":{"key":"z"}},
                {"delete":{"key":"b"}}],
@@ -229,6 +230,7 @@ TEST_F(http_api_test, translates_and_renders_transactions) {
   EXPECT_EQ(write.compares,
             (std::vector<compare>{{"a", compare_target::value, compare_op::equal, blob{"x"}, 0},
                                   {"b", compare_target::mod_revision, compare_op::less, {}, UINT64_MAX},
+                                  {"p/", compare_target::version, compare_op::less, {}, 2, "p0"},
                                   {"c", compare_target::exists, compare_op::not_equal, {}, 1}}));
   EXPECT_EQ(write.success,
             (std::vector<operation>{put_operation{"a", blob{"[1]"}, media_type::json}, get_operation{"a"},

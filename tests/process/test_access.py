@@ -48,7 +48,7 @@ EXAMPLES = {
     "DELETE /v1/kv": ("?prefix=a", None),
     "GET /v1/versions": ("?key=a", None),
     "POST /v1/bulk": ("", {"items": [{"key": "a", "value": 1}]}),
-    "POST /v1/import": ("?prefix=a", [{"n": 1}]),
+    "POST /v1/import": ("?prefix=a&replace=true", [{"n": 1}]),
     "POST /v1/txn": ("", {"success": [{"put": {"key": "a", "value": 1}}]}),
     "POST /v1/incr": ("", {"key": "a"}),
     "POST /v1/touch": ("", {"key": "a", "ttl": "1h"}),

@@ -316,7 +316,6 @@ def test_import_from_another_cluster_with_vectors(make_cluster):
     code, out, error = Cli(peers(other_model))("import", "--from", peers(source)[0])
     assert (code, out) == (OK, b"21 items written\n") and "the vectors of the backup are left out" in error
     assert not keys(post(other_model.nodes[0], "/v1/search", {"mode": "semantic", "vector": [7.2, 0, 0], "limit": 2}))
-    assert "--from" in cli.refused("import", "--replace", "-", code=INVALID)
     cli.refused("--timeout", "1s", "import", "--from", "127.0.0.1:1", code=UNAVAILABLE)
 
 

@@ -14,7 +14,8 @@ from support.programs import CHECKOUT, MODEL_DIR
 # On a busy machine the first versions must still be in the history when a scenario restores them.
 SETTINGS = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}, "storage": {"history_keep_time": "1h"}}
 SCENARIOS = (
-    "nonsenseFindsNothing", "filterFindsWhatBetterMatchesHide",
+    "nonsenseFindsNothing", "filterFindsWhatBetterMatchesHide", "meaningShowsTheNearestAndSorts",
+    "backReturnsToThePreviousSearch",
     "newcomer", "wordsAndReasons", "facetsRangesAndSorting", "collections", "treeByKeyboard", "createEditDelete",
     "leasesAndLineEnds", "manyVersions", "twoEditors", "markupStaysText", "copiedCodeRuns", "phoneInTheDark",
     "followerShowsAllNodes", "pauseWithoutGap", "slowNode", "failover", "lostQuorum",

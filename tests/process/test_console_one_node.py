@@ -63,3 +63,14 @@ def test_the_console_imports_browses_and_edits_a_catalogue(play, make_cluster, s
     own = make_cluster(size=1).start()
     own.wait_feature_level(21)
     play(scenario, on=own)
+
+
+@pytest.mark.parametrize("scenario", ("changesTouchOnlyTheResults", "laterValuesAreNotDeleted", "renamesDoWhatIsMeant",
+                                      "formsOverwriteNoUnseenChange", "aSecondEnterOverwritesNothing",
+                                      "signingOutEndsIt", "aSecondFileContinuesTheFirst",
+                                      "rowNumbersOverwriteOnlyOnRequest", "anEncodingIsChosenByItsPreview",
+                                      "anExportedCsvImportsToTheSameRecords"))
+def test_the_console_does_only_what_it_has_shown(play, make_cluster, scenario):
+    own = make_cluster(size=1).start()
+    own.wait_feature_level(26)
+    play(scenario, on=own)

@@ -89,7 +89,7 @@ def test_all_keys_are_copied_with_their_types(cluster, etcd, source, target, cli
     source.put_all([(b"many/%04d" % number, b"%d" % number) for number in range(3_000)])
     source.put_all([(b"large/%d" % number, bytes([255, number]) * 700_000) for number in range(8)], each=1)
     revision = source.put_all([(b"json", b'{"name": "boots"}'), (b"text", b""), (b"\0", b"\xff"), (b"\xff\xff", b"x")])
-    summary = f"source   etcd at revision {revision}; keys get new revisions\n3012 items "
+    summary = f"source   etcd at revision {revision}; keys get new revisions above it\n3012 items "
     assert cli.ok("import", "--etcd", etcd.url, "--dry-run").decode() == summary + "checked; nothing was written\n"
     assert content(target) == []
     assert cli.ok("import", "--etcd", etcd.url).decode() == summary + "written\n"
@@ -210,14 +210,20 @@ def test_import_authenticates_to_etcd_with_certificates_and_passwords(tmp_path, 
     assert len(content(target)) == 40
 
 
-def test_revisions_continue_above_those_of_etcd(tmp_path, etcd, source):
+@pytest.mark.parametrize("is_empty", [True, False])
+def test_revisions_continue_above_those_of_etcd_in_an_empty_cluster_or_on_request(tmp_path, etcd, source, is_empty):
     for _ in range(50):
         revision = source.put_all([(b"a", b"1"), (b"b", b"2")])
     with Cluster(tmp_path, etcd=True) as cluster:
         cluster.start().wait_feature_level(15)
-        command = "import", "--etcd", etcd.url, "--continue-revisions"
+        command = "import", "--etcd", etcd.url
+        if not is_empty:
+            cluster.write("own", b"x")
+            command += "--replace",
+            assert b"above it" not in Cli(peers(cluster)).ok(*command, "--dry-run")
+            command += "--continue-revisions",
         Cli(peers(cluster)).ok(*command, "--dry-run")
-        assert Etcdctl(cluster.nodes[0].etcd_address).json("get", "a")["header"]["revision"] == 1
+        assert Etcdctl(cluster.nodes[0].etcd_address).json("get", "a")["header"]["revision"] <= 2
         Cli(peers(cluster)).ok(*command)
         for node in cluster.nodes:
             with GrpcClient(node.etcd_address) as client:

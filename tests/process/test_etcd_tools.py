@@ -170,7 +170,8 @@ def test_http_on_the_etcd_port_uses_tls_and_checks_permissions(secured, files, v
     assert ask("shop", "/readyz") == (200, version, "ok\n")
     assert ask("shop", "/version", "--head")[:2] == (200, version)
     assert ask("shop", "/metrics")[0] == 403
-    wait_until(lambda: "\netcd_server_has_leader 1\n" in ask("monitor", "/metrics")[2], 10, "the metrics name a leader")
+    status, _, text = ask("monitor", "/metrics")
+    assert status == 200 and "\netcd_server_has_leader 1\n" in text
     assert ask("shop", "/v3/kv/put", "-d", json.dumps({"key": encoded("shop/1")}))[:2] == (200, "1.1")
     assert ask("shop", "/v3/kv/put", "-d", json.dumps({"key": encoded("other")}))[0] == 403
 

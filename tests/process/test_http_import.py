@@ -98,14 +98,14 @@ def test_an_ambiguous_file_gets_questions_whose_choices_complete_the_import(node
 
 def test_an_import_needs_permission_for_its_keys_and_its_collection(cluster, node):
     writer = as_user(cluster, write=["w/"], write_ranges=[{"start": "r/1", "end": "r/2"}])
-    assert post(node, "prefix=w/", FILMS, **writer)["written"] == 2
-    assert '"r/2"' in post(node, "prefix=r/", FILMS, 403, **writer)["detail"]
+    assert post(node, "prefix=w/&replace=true", FILMS, **writer)["written"] == 2
+    assert '"r/2"' in post(node, "prefix=r/&replace=true", FILMS, 403, **writer)["detail"]
     deletes = b'{"key":"a","value":1}\n{"delete":"1"}\n'
     assert "may not read" in post(node, "prefix=w/", deletes, 403, **writer)["detail"]
     assert "collections" in post(node, "collection=w", FILMS, 403, **writer)["detail"]
     assert list(stored(node)) == ["w/1", "w/2"]
     manage(cluster, "PUT /v1/collections/w", {"prefix": "w/", "language": "german"})
-    post(node, "collection=w", FILMS, **as_user(cluster, write=["w/"], cluster=["collections"]))
+    post(node, "collection=w&replace=true", FILMS, **as_user(cluster, write=["w/"], cluster=["collections"]))
     assert manage(cluster, "GET /v1/collections/w")["language"] == "german"
 
 
@@ -154,7 +154,15 @@ def test_columns_name_the_fields_of_a_table_without_a_header(node):
     ("row_numbers=true", "id,title\n7,Łódź\n".encode(), "text/csv", "1"),
     ("encoding=windows-1250", "id,title\n7,Łódź\n".encode("cp1250"), "text/csv", "7"),
     ("", "id,title\n7,Łódź\n".encode("cp1250"), 'text/csv; header=present; Charset="Windows-1250"', "7"),
+    ("key_field=id", "id,title\n7,Łódź\n".encode(), "text/csv; charset=iso-8859-1", "7"),
 ])
 def test_parameters_and_content_type_determine_how_the_file_is_parsed(node, query, body, content_type, key):
     preview = post(node, f"dry_run=true&{query}", body, **{"Content-Type": content_type})
     assert preview["first"] == [{"key": key, "value": {"id": 7, "title": "Łódź"}}]
+
+
+def test_a_body_that_is_not_utf_8_needs_its_encoding_or_a_label(node):
+    body = "id,title\n7,Café €\n".encode("cp1252")
+    assert {"name": "encoding", "value": "windows-1252"} in post(node, "dry_run=true", body, 400)["suggestions"]
+    preview = post(node, "dry_run=true", body, **{"Content-Type": "text/csv; charset=iso-8859-1"})
+    assert preview["first"][0]["value"]["title"] == "Café €"

@@ -1,4 +1,4 @@
-"""Syncs and points, alike through `troupe import` and POST /v1/import."""
+"""Syncs, merges and points, alike through `troupe import` and POST /v1/import."""
 
 import json
 from urllib.parse import urlencode
@@ -123,22 +123,52 @@ def test_a_sync_keeps_the_stored_type_of_a_column(node, load):
 
 
 def test_a_sync_empties_another_collection_only_with_the_exact_limit(cluster, load):
-    token = new_user(cluster, read=["shop"], write=["shop"])["token"]
-    load(table(range(9)), prefix="shop")
-    load(table(range(2)), collection="shop-orders")
+    token = new_user(cluster, read=["shop/"], write=["shop/"])["token"]
+    load(table(range(9)), prefix="shop/")
+    load(table(range(2)), collection="orders", prefix="shop/orders/")
     for limit in ({}, {"max_deletes": 100}):
-        with pytest.raises(Refused, match="empty the collection shop-orders.*max.deletes.2"):
-            load(table(range(9)), token, prefix="shop", sync=True, **limit)
-    load(table(range(9)), token, prefix="shop", sync=True, max_deletes=2)
-    assert manage(cluster, "GET /v1/kv?prefix=shop-")["items"] == []
+        with pytest.raises(Refused, match="empty the collection orders.*max.deletes.2"):
+            load(table(range(9)), token, prefix="shop/", sync=True, **limit)
+    load(table(range(9)), token, prefix="shop/", sync=True, max_deletes=2)
+    assert manage(cluster, "GET /v1/kv?prefix=shop/orders/")["items"] == []
 
 
-def test_row_numbers_that_overwrite_keys_warn_a_user_who_may_read_them(cluster, load):
-    assert load(b"day,sum\nmon,1\ntue,2\n", prefix="p/")["warnings"] == []
+def test_a_sync_deletes_nothing_under_a_prefix_that_ends_within_a_word(node, load):
+    node.request("PUT", "/v1/kv/shopping/1", b"milk")
+    with pytest.raises(Refused, match="shopping/1.*end it with a slash"):
+        load(table(range(9)), prefix="shop", sync=True, max_deletes=100)
+
+
+def test_a_second_file_with_row_numbers_overwrites_the_first_only_on_request(node, load):
+    load(b"day,sum\nmon,1\ntue,2\n", prefix="p/")
     february = b"day,sum\nwed,3\nthu,4\nfri,5\n"
-    second = load(february, prefix="p/")
-    assert second["written"] == 3 and "replaced 2 existing keys" in second["warnings"][0]
-    assert load(february, new_user(cluster, write=["p/"])["token"], prefix="p/")["warnings"] == []
+    before = revision(node)
+    for dry_run in ({"dry_run": True}, {}):
+        with pytest.raises(Refused, match="line 2 .*row numbers.*replace"):
+            load(february, prefix="p/", **dry_run)
+    assert revision(node) == before
+    assert load(february, prefix="p/", replace=True)["written"] == 3
+
+
+def test_a_file_with_fewer_columns_is_merged_or_replaces_on_request(node, load):
+    load(b"id,title,price\n1,Lamp,5\n2,Desk,6\n", prefix="p/")
+    with pytest.raises(Refused, match="title.*merge.*replace"):
+        load(b"id,price\n1,7\n", prefix="p/")
+    load(b"id,price\n1,7\n2,\n3,9\n", prefix="p/", merge=True)
+    assert [item["value"] for item in node.request("GET", "/v1/kv").json()["items"]] == [
+        {"id": 1, "title": "Lamp", "price": 7}, {"id": 2, "title": "Desk", "price": 6}, {"id": 3, "price": 9}]
+    for other in ("replace", "sync", "row_numbers"):
+        with pytest.raises(Refused, match="merge"):
+            load(b"id,price\n1,7\n", prefix="p/", merge=True, **{other: True})
+    load(b"id,price\n1,7\n", prefix="p/", replace=True)
+    assert node.request("GET", "/v1/kv/p/1").json() == {"id": 1, "price": 7}
+
+
+def test_a_user_who_may_only_write_is_asked_to_replace(cluster, load):
+    token = new_user(cluster, write=["p/"])["token"]
+    with pytest.raises(Refused, match="may not read.*replace"):
+        load(table([1]), token, prefix="p/")
+    assert load(table([1]), token, prefix="p/", replace=True)["written"] == 1
 
 
 def test_a_sync_that_would_drop_a_client_vector_is_refused(cluster, load):

@@ -67,8 +67,9 @@ def refusing(word, status):
 
 
 def test_a_write_that_is_embedded_first_keeps_its_warnings(start):
-    [warning] = put_embedded(start(), "a", "Ada".encode("utf-16-le") * 3).json()["warnings"]
-    assert "looks like UTF-16" in warning
+    answer = start().request("PUT", "/v1/kv/a?embed=sync", b"name: Ada", {"Content-Type": "application/yaml"})
+    [warning] = answer.json()["warnings"]
+    assert "is stored as bytes" in warning
 
 
 def test_values_are_sent_in_batches_of_32(start, endpoint):

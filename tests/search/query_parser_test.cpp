@@ -138,7 +138,7 @@ TEST(parse_query, reads_what_the_language_says) {
       {"a\u3000b\tc\nd", "(a & b & c & d)"},
       {"How do I reset my password?", "(how & do & i & reset & my & password)"},
       {"((((cat))))", "cat"},
-      {"~/x C++", "(x & c)"},
+      {"~/x C++", "(x & c++)"},
   };
   for (const auto& [query, tree] : table)
     EXPECT_EQ(shown(parse_query(query, words)), tree) << query;

@@ -98,7 +98,7 @@ TEST_F(synonyms_test, add_up_and_do_not_chain) {
 TEST_F(synonyms_test, comments_and_blank_lines_say_nothing) {
   const auto* rules = "# a, b\r\n\r\n  \t\n  # c\r\nc#, csharp\r\n";
   EXPECT_THAT(problems(rules), IsEmpty());
-  EXPECT_THAT(typed(rules, "csharp"), ElementsAre("{csharp|c}"));
+  EXPECT_THAT(typed(rules, "csharp"), ElementsAre("{csharp|c#}"));
   EXPECT_EQ((synonyms{rules, analyzer_}.rules()), 1U);
   EXPECT_EQ((synonyms{"", analyzer_}.rules()), 0U);
 }

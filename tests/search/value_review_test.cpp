@@ -34,40 +34,17 @@ extracted indexed(std::string_view value, media_type type) {
   return extract({"k", value, type, {}});
 }
 
-TEST(value_review, names_text_in_other_encodings) {
-  std::string cyrillic;
-  for (int i = 0; i < 10; ++i)
-    cyrillic += "\xEF\xF0\xE8\xE2\xE5\xF2 ";
+TEST(value_review, names_text_that_is_not_utf_8_and_is_silent_for_bytes) {
   const auto late = std::string(100'000, 'a') + "\x92s";
-  for (const std::string_view value :
-       {"Zebra caf\xE9 menu\r\n"sv, "Caf\xE9"sv, "{\"name\":\"Jos\xE9\"}"sv, "\xFF\xFEZ\0\xE9\0"sv,
-        "\xFE\xFF\0Z\x4E\x2D"sv, "z\0o\0o\0s\0"sv, "\0z\0o\0o\0s"sv, std::string_view{cyrillic},
-        std::string_view{late}}) {
-    EXPECT_EQ(cause_of(value, bytes), "encoding") << value.substr(0, 20);
+  for (const std::string_view value : {"Caf\xE9"sv, "\xFF\xFEZ\0\xE9\0"sv, std::string_view{late}}) {
     EXPECT_EQ(cause_of(value, text), "encoding") << value.substr(0, 20);
+    EXPECT_EQ(cause_of(value, bytes), "") << value.substr(0, 20);
     EXPECT_TRUE(indexed(value, bytes).texts.empty());
   }
-}
-
-TEST(value_review, is_silent_for_binary_data_and_for_what_is_meant_to_be_bytes) {
-  for (const auto value :
-       {""sv, "\x89PNG\r\n\x1A\n"sv, "\xFF\xD8\xFF\xE0\0\x10JFIF"sv, "\x81\xA4name\xA3zoe"sv,
-        "a\0\0\0\0\0\0\0"sv, "\xFF\xFF\xFF\xFF"sv, "\xFF\xFE\xFF\xFF"sv, "plain text"sv, R"({"a":1})"sv})
+  for (const auto value : {""sv, "plain text"sv, R"({"a":1})"sv})
     EXPECT_EQ(cause_of(value, bytes, "application/octet-stream"), "") << value;
   EXPECT_EQ(cause_of("<svg/>", bytes, "image/svg+xml"), "");
   EXPECT_EQ(cause_of("PK\3\4\0"sv, bytes, "application/vnd.openxmlformats-officedocument"), "");
-
-  std::mt19937_64 random{test_seed()};
-  for (const std::size_t size : {8U, 16U, 32U, 64U, 1'000U}) {
-    int warned = 0;
-    for (int i = 0; i < 2'000; ++i) {
-      std::string value(size, '\0');
-      for (auto& c : value)
-        c = static_cast<char>(random());
-      warned += !cause_of(value, bytes).empty();
-    }
-    EXPECT_LT(warned, 20) << size << " bytes";
-  }
 }
 
 TEST(value_review, names_text_that_is_stored_as_bytes_unless_it_is_a_record) {
@@ -89,14 +66,14 @@ TEST(value_review, warnings_follow_the_size_limit_and_omit_keys_and_types_that_a
   synonyms.synonyms_key = "k";
   no_types.text_values = no_types.json_values = false;
   for (const auto& without : {other_keys, synonyms, no_types}) {
-    EXPECT_EQ(cause_of("caf\xE9", bytes, {}, without), "");
+    EXPECT_EQ(cause_of("caf\xE9", text, {}, without), "");
     EXPECT_EQ(cause_of("a: 1", bytes, "application/yaml", without), "");
   }
 }
 
 TEST(value_review, includes_nested_transactions) {
   transaction inner, outer;
-  inner.failure.emplace_back(put_operation{"k", blob{"caf\xE9"sv}, bytes});
+  inner.failure.emplace_back(put_operation{"k", blob{"caf\xE9"sv}, text});
   outer.success.emplace_back(inner);
   const auto found = review_write(outer, with_defaults);
   ASSERT_NE(found, nullptr);
@@ -109,7 +86,7 @@ TEST(value_review, bounds_the_warnings_of_each_branch) {
   write.success.emplace_back(put_operation{"fine", blob{"words"sv}, text});
   EXPECT_EQ(review_write(write, with_defaults), nullptr);
   for (int i = 0; i < 25; ++i)
-    write.failure.emplace_back(put_operation{"k\n" + std::to_string(i), blob{"caf\xE9"sv}, bytes});
+    write.failure.emplace_back(put_operation{"k\n" + std::to_string(i), blob{"caf\xE9"sv}, text});
   const auto found = review_write(write, with_defaults);
   ASSERT_NE(found, nullptr);
   EXPECT_TRUE(found->success.texts.empty());

@@ -42,6 +42,7 @@ TEST(vocabulary, words_with_the_same_published_stem_share_a_term) {
       if (tokens.size() != 1 || stem.empty() || word.size() > term_bytes_max ||
           word.find('\'') != std::string::npos)
         continue;
+      if (word == "lens" && *language == std::string_view{"english"}) continue; // is no plural of "Len"
       ++read;
       const auto& t = tokens.front();
       const auto& first = first_terms.try_emplace(stem, t.term, t.second_term).first->second;

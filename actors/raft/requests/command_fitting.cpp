@@ -43,6 +43,22 @@ std::optional<refusal> complete_change(const raft_context& ctx, command& whole, 
                  0, refusal_text(verdict), true};
 }
 
+/// Until the cluster can check a tag when it applies the change, this node checks it against its own state.
+std::optional<refusal> check_tag_here(const raft_context& ctx, command& whole, caller_id caller) {
+  auto* access = std::get_if<access_change>(&whole.body);
+  auto* collection = std::get_if<collection_change>(&whole.body);
+  if (access == nullptr && collection == nullptr) return std::nullopt;
+  const bool holds =
+      access ? ctx.facts.access.has_tag_for(*access) : ctx.facts.collections.has_tag_for(*collection);
+  (access ? access->if_tag : collection->if_tag).reset();
+  if (holds) return std::nullopt;
+  auto authored = whole;
+  authored.author = caller;
+  return authorize(ctx.facts.access, authored, ctx.cluster_level())
+      .value_or(refusal{refusal_kind::not_possible, 0,
+                        std::string{explain_refusal(outcome::tag_differs)->text}, true});
+}
+
 } // namespace
 
 std::variant<blob, refusal> fitted_command(const raft_context& ctx, const write_request& write,
@@ -50,9 +66,12 @@ std::variant<blob, refusal> fitted_command(const raft_context& ctx, const write_
   const auto level = ctx.cluster_level();
   const auto bytes = write.command.view();
   const bool is_behind = level < levels::lossless_writes && level_needed(bytes) > level;
-  if (!is_behind && !has_body<collection_change>(bytes)) return write.command;
+  const bool lacks_tags = level < levels::definition_tags && level_needed(bytes) == levels::definition_tags;
+  if (!is_behind && !lacks_tags && !has_body<collection_change>(bytes)) return write.command;
   auto decoded = decode_command(bytes);
   if (!decoded) return write.command;
+  if (lacks_tags)
+    if (auto why = check_tag_here(ctx, *decoded, caller)) return *std::move(why);
   if (auto* t = std::get_if<transaction>(&decoded->body))
     lower_transaction(*t, level >= levels::kept_vectors || write.checks != checked_vectors::none);
   if (auto* change = std::get_if<collection_change>(&decoded->body)) {

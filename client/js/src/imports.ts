@@ -23,6 +23,10 @@ export interface ImportOptions extends CallOptions {
   type?: readonly string[] | undefined;
   /** Such as "at=lat,lng". */
   point?: readonly string[] | undefined;
+  /** Overwrite stored records, whatever they lose. */
+  replace?: boolean | undefined;
+  /** Update only the fields that the file has. */
+  merge?: boolean | undefined;
   /** Also delete the keys with the prefix that the file lacks. */
   sync?: boolean | undefined;
   maxDeletes?: number | undefined;

@@ -15,6 +15,8 @@ export interface Where extends CallOptions, Pick<SearchParameters, "collection" 
   dryRun?: boolean | undefined;
   /** Refuses a filter that matches words, and skips the values that are no JSON objects. The default is true. */
   strict?: boolean | undefined;
+  /** Leaves alone the values that were written after this revision, which count as conflicts. */
+  untilRevision?: number | undefined;
   /** Gets the sums so far, every few seconds. */
   onProgress?: ((sums: WhereResult) => void) | undefined;
 }
@@ -42,7 +44,7 @@ const WARNINGS_MAX = 21;
 
 /** @internal Without `patch`, which is JSON, it deletes. */
 export async function changeWhere(transport: Transport, where: Where, patch?: string): Promise<WhereResult> {
-  checkNames(where, "collection", "prefix", "filter", "dryRun", "strict", "onProgress");
+  checkNames(where, "collection", "prefix", "filter", "dryRun", "strict", "untilRevision", "onProgress");
   const { collection, prefix, filter, dryRun, strict = true, onProgress } = where;
   const target = patch ? "/v1/search/patch" : "/v1/search/delete";
   // The node finishes its batch after this time, and may wait as long for its search and for its write.
@@ -55,6 +57,7 @@ export async function changeWhere(transport: Transport, where: Where, patch?: st
     patch: patch && new Verbatim(patch),
     dry_run: dryRun,
     strict,
+    until_revision: where.untilRevision,
     timeout: durationText("timeout", time),
   };
   const sums: WhereResult = { matched: 0, changed: 0, conflicts: 0, skipped: 0, revision: 0 };

@@ -1,7 +1,8 @@
 // Dialogs that make or change users, roles and tokens.
 
 import { useState } from "preact/hooks";
-import { type Bytes, fromText, fromWire, shown, type WireKey } from "../lib/bytes";
+import { type Bytes, fromWire, type WireKey } from "../lib/bytes";
+import { keysAsText, keysIn } from "../lib/lists";
 import * as actions from "../node/actions";
 import type { Role, RoleRange, User } from "../node/documents";
 import { signIn } from "../node/monitor";
@@ -10,7 +11,7 @@ import { ActionDialog } from "../ui/action_dialog";
 import { Check, Field, Select, toggled } from "../ui/controls";
 import { Copyable } from "../ui/copy";
 import { Dialog } from "../ui/dialog";
-import { Notice, Replacing } from "../ui/feedback";
+import { isTaken, Notice, Taken } from "../ui/feedback";
 import { rangeShown } from "./ranges";
 
 export interface Ends {
@@ -50,12 +51,15 @@ export function UserForm({ old, users, roles, preset = [], onDone, onClose }: Us
     <ActionDialog
       title={old ? `User ${old.name}` : "New user"}
       verb="Save"
-      action={actions.putUser(name, chosen, password)}
+      action={actions.ifStill(old, actions.putUser(name, chosen, password))}
+      disabled={!old && isTaken(name, users)}
       onDone={done}
       onClose={onClose}
     >
       {!old && <Field label="Name" required autofocus value={name} onInput={setName} />}
-      {!old && <Replacing name={name} taken={users} />}
+      {!old && <Taken name={name} taken={users} />}
+      {/* Tells a password manager whose password this is. */}
+      {old && <input hidden readOnly autocomplete="username" value={name} />}
       <Field
         label="Password"
         type="password"
@@ -95,11 +99,10 @@ export function UserForm({ old, users, roles, preset = [], onDone, onClose }: Us
 /** The prefixes of one right: all keys, or one on each line. */
 function useRoleKeys(verb: string, old: WireKey[] = [], oldRanges: RoleRange[] = []) {
   const [dropped, setDropped] = useState<string[]>([]);
-  const known = new Map(old.map(fromWire).map((prefix) => [shown(prefix), prefix]));
-  const [all, setAll] = useState(known.has(""));
-  const [text, setText] = useState([...known.keys()].filter(Boolean).join("\n"));
-  const lines = text.split("\n").filter((line) => line.trim() !== "");
-  const prefixes: Bytes[] = all ? [""] : lines.map((line) => known.get(line) ?? fromText(line));
+  const known = old.map(fromWire);
+  const [all, setAll] = useState(known.includes(""));
+  const [text, setText] = useState(keysAsText(known.filter(Boolean)));
+  const prefixes: Bytes[] = all ? [""] : keysIn(text);
   const fields = (
     <div class="stack grow">
       <Check checked={all} onChange={setAll}>
@@ -136,11 +139,12 @@ export function RoleForm({ old, roles, ...ends }: Ends & { old?: Role; roles: Ro
   const [cluster, setCluster] = useState(old?.cluster ?? []);
   const read = useRoleKeys("read", old?.read, old?.read_ranges);
   const write = useRoleKeys("write", old?.write, old?.write_ranges);
-  const action = actions.putRole(name, read, write, cluster);
+  const action = actions.ifStill(old, actions.putRole(name, read, write, cluster));
+  const title = old ? `Role ${old.name}` : "New role";
   return (
-    <ActionDialog title={old ? `Role ${old.name}` : "New role"} verb="Save" action={action} {...ends}>
+    <ActionDialog title={title} verb="Save" action={action} disabled={!old && isTaken(name, roles)} {...ends}>
       {!old && <Field label="Name" required autofocus value={name} onInput={setName} />}
-      {!old && <Replacing name={name} taken={roles} />}
+      {!old && <Taken name={name} taken={roles} />}
       <div class="sides">
         {read.fields}
         {write.fields}

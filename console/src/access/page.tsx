@@ -109,8 +109,10 @@ function List({ title, what, action, onNew, columns, rows }: ListProps) {
 function Users({ users, roles, open }: Props) {
   if (!users) return null;
   const edit = (old?: User) => open((ends) => <UserForm old={old} users={users} roles={roles} {...ends} />);
-  const remove = ({ name }: User) =>
-    open(removal("Delete", `the user ${name}`, "Its tokens are revoked immediately.", actions.removeUser(name)));
+  const remove = (user: User) => {
+    const action = actions.ifStill(user, actions.removeUser(user.name));
+    open(removal("Delete", `the user ${user.name}`, "Its tokens are revoked immediately.", action));
+  };
   const rows = users.map((user) => ({
     id: user.name,
     cells: [
@@ -144,8 +146,10 @@ function keysShown(prefixes: WireKey[], ranges: RoleRange[] = []) {
 
 function Roles({ users, roles, open }: Props) {
   const edit = (old?: Role) => open((ends) => <RoleForm old={old} roles={roles} {...ends} />);
-  const remove = ({ name }: Role) =>
-    open(removal("Delete", `the role ${name}`, "This is refused while a user has it.", actions.removeRole(name)));
+  const remove = (role: Role) => {
+    const action = actions.ifStill(role, actions.removeRole(role.name));
+    open(removal("Delete", `the role ${role.name}`, "This is refused while a user has it.", action));
+  };
   const rows = roles.map((role) => ({
     id: role.name,
     cells: [
@@ -232,11 +236,15 @@ export function AccessPage() {
   const loaded = useLoad(loadEverything, []);
   const user = useSession((now) => now.identity?.user);
   const [dialog, setDialog] = useState<OpenDialog | null>(null);
+  const hasOwnToken = useSession((now) => Boolean(now.token && !now.token.login));
   const leaving = useTask();
-  const onClose = () => setDialog(null);
+  // A refused change has shown that the lists are out of date.
+  const onClose = () => {
+    setDialog(null);
+    loaded.reload();
+  };
   const onDone = () => {
     onClose();
-    loaded.reload();
     identifyAgain();
   };
   return (
@@ -246,6 +254,7 @@ export function AccessPage() {
           <div class="row">
             <p class="grow">
               Signed in as <b>{user}</b>
+              {hasOwnToken && <span class="muted"> with a token, which stays valid when you sign out</span>}
             </p>
             <Button onClick={() => leaving.run(signOut)}>Sign out</Button>
           </div>

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import * as actions from "../node/actions";
 import { useTask } from "../node/hooks";
 import { signIn, signInWithToken } from "../node/monitor";
-import { type Session, session } from "../node/session";
+import { type Session, session, useSession } from "../node/session";
 import { Button, Field, Segments, submitting } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
 import { Dialog } from "../ui/dialog";
@@ -13,6 +13,7 @@ export function SignIn({ reason }: { reason: Session["signIn"] }) {
   const [user, setUser] = useState(session.state.identity?.user ?? "");
   const [password, setPassword] = useState("");
   const [token, setToken] = useState("");
+  const isUnrevoked = useSession((now) => now.unrevoked !== null);
   const task = useTask();
   const submit = () => task.run(() => (way === "token" ? signInWithToken(token.trim()) : signIn(user, password)));
   return (
@@ -21,6 +22,11 @@ export function SignIn({ reason }: { reason: Session["signIn"] }) {
         {reason === "expired" && (
           <Notice tone="warn" title="Your token has expired, or was revoked.">
             <p>Sign in again to continue where you were.</p>
+          </Notice>
+        )}
+        {isUnrevoked && (
+          <Notice tone="warn" title="You are signed out here, but your token is still valid.">
+            <p>The node could not revoke it. While this tab stays open, it keeps trying.</p>
           </Notice>
         )}
         <Segments

@@ -52,7 +52,7 @@ export function ExportDialog({ name, what, pages, onClose }: Props) {
         <Segments label="Format" value={format} options={FORMATS} onChange={setFormat} />
         <p class="muted">
           {format === "csv"
-            ? "For spreadsheets. Text that would become a formula gets an apostrophe in front."
+            ? "For spreadsheets, and for an import. Text that would become a formula or a number gets an apostrophe in front."
             : "An import stores the same keys and values again, without leases and vectors."}
         </p>
         <Failed failure={task.failure} />

@@ -9,12 +9,13 @@ const columnOf = (type: string) => type.slice(0, type.lastIndexOf("="));
 function groupOf([name, value]: Parameter): string {
   if (name === "type") return `type ${columnOf(value)}`;
   if (name === "point") return `point ${value}`;
+  if (["replace", "merge", "sync"].includes(name)) return "stored records";
   return name === "row_numbers" ? "key_field" : name;
 }
 
-/** The consent to delete was given for one reading of the file, so it goes with any change. */
+/** The consent to delete or to replace was given for one reading of the file, so it goes with any change. */
 export const without = (choices: Parameter[], goes: (choice: Parameter) => boolean): Parameter[] =>
-  choices.filter((one) => !goes(one) && one[0] !== "max_deletes");
+  choices.filter((one) => !goes(one) && one[0] !== "max_deletes" && one[0] !== "replace");
 
 /** An empty value, or the empty type, takes the choice back. */
 export function withChoice(choices: Parameter[], choice: Parameter): Parameter[] {
@@ -22,7 +23,7 @@ export function withChoice(choices: Parameter[], choice: Parameter): Parameter[]
   // Columns and keys belong to one table, and a sheet or an array to one file.
   const goes = (other: Parameter) =>
     groupOf(other) === groupOf(choice) ||
-    (["member", "sheet", "records", "header_rows"].includes(name) &&
+    (["member", "sheet", "records", "header_rows", "header_line"].includes(name) &&
       /^(?:type|point|key_field)/.test(groupOf(other))) ||
     (name === "member" && ["sheet", "records"].includes(other[0]));
   const isEmpty = value === "" || (name === "type" && value.endsWith("="));
@@ -58,6 +59,8 @@ export const TYPE_NAMES = new Map([
 export function described({ name, value, label }: Suggestion): string {
   if (label) return label;
   if (name === "type") return `${columnOf(value)}: ${TYPE_NAMES.get(value.slice(value.lastIndexOf("=") + 1)) ?? ""}`;
+  if (name === "replace") return "Replace the stored records";
+  if (name === "merge") return "Update only the columns of the file";
   if (name === "row_numbers") return "Use row numbers as keys";
   const labels = new Map([
     ["records", "Records in"],

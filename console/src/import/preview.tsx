@@ -1,5 +1,6 @@
 // The first records, with the choice of the key and the types.
 
+import { KEY_COLUMN } from "../export/formats";
 import { fromWire, shown } from "../lib/bytes";
 import { cellsOf, cellText, columnsOf } from "../lib/cells";
 import type { Imported } from "../node/documents";
@@ -13,6 +14,9 @@ interface Props {
   choices: Parameter[];
   choose: (choice: Parameter) => void;
 }
+
+/** A dump and an export of the console have their own keys and types. */
+export const hasWholeValues = ({ format, key_field }: Imported): boolean => format === "dump" || key_field === KEY_COLUMN;
 
 function recordsOf({ first = [] }: Imported) {
   return first.map((one) => ("key" in one ? one : { key: one.delete, value: '"(deleted)"' }));
@@ -37,7 +41,7 @@ export function TableChoice({ found, choices, choose }: Props) {
 }
 
 export function KeyChoice({ found, choices, choose }: Props) {
-  if (found.format === "dump") return null;
+  if (hasWholeValues(found)) return null;
   const key = chosenValue(choices, "row_numbers") ? "" : chosenValue(choices, "key_field") || (found.key_field ?? "");
   const unique = found.unique_fields ?? [];
   const labelled = (field: string): [string, string] => [field, unique.includes(field) ? `${field} (unique)` : field];
@@ -70,8 +74,8 @@ function joinPoints(cells: Map<string, string>, isPoint: (column: string) => boo
 
 export function Preview({ found, choices, choose }: Props) {
   const records = recordsOf(found);
-  const isDump = found.format === "dump";
-  const detected = new Map(Object.entries(found.columns ?? {}));
+  const isDump = hasWholeValues(found);
+  const detected = new Map(Object.entries(isDump ? {} : (found.columns ?? {})));
   const isPoint = (column: string) => (chosenType(choices, column) || detected.get(column)) === "point";
   const isMade = (column: string) =>
     choices.some(([name, value]) => name === "point" && value.startsWith(`${column}=`));

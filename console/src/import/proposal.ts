@@ -16,7 +16,9 @@ export interface Proposal {
 /** Of the settings of a collection. */
 const FIELDS_MAX = 64;
 /** People type these numbers to find a record. */
-const CODE = /(?:^|[\W_])(?:isbn|issn|ean|gtin|upc|sku|code|zip|postcode|phone|model|number|nr|year)\d*(?:$|[\W_])/i;
+const CODE = /(?:^|[\W_])(?:isbn|issn|ean|gtin|upc|sku|code|zip|phone|model|number|nr|year)\d*(?:$|[\W_])/i;
+const POSTCODE =
+  /zip.?code|post(?:al)?.?(?:code|nr|num)|postleitzahl|(?:^|[\W_])(?:postal|plz|cap|cep|cp|npa|pincode)(?:$|[\W_])/i;
 
 /** Without the name of its column, a yes or a number with its unit has no meaning. */
 const ANSWER = /^(?:yes|no|true|false|n\/a|[\d.,]+ ?\p{L}{1,4})$/iu;
@@ -25,11 +27,16 @@ const ANSWER = /^(?:yes|no|true|false|n\/a|[\d.,]+ ?\p{L}{1,4})$/iu;
 const hasOnlyAddresses = (text: string) =>
   isAddress(text) || text.split(/[\s"'[\]]+/).every((one) => /^[,;|]?$/.test(one) || isAddress(one));
 
-const isCode = (column: string) => CODE.test(column.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")) || isIdentifier(column);
+const isCode = (column: string) =>
+  [CODE, POSTCODE].some((names) => names.test(column.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2"))) || isIdentifier(column);
 
-/** `typeOf` returns the type that a column gets. Undefined: the file is no table, so later records may have other fields. */
-export function proposalFor({ columns, first = [] }: Imported, typeOf: (column: string) => string): Proposal | undefined {
-  const names = Object.keys(columns ?? {}).filter((one) => !["point", "boolean"].includes(typeOf(one)));
+/** `typeOf` returns the type that a column gets. Undefined: none of these columns is worth searching. */
+export function proposalFor(
+  { first = [] }: Imported,
+  columns: string[],
+  typeOf: (column: string) => string,
+): Proposal | undefined {
+  const names = columns.filter((one) => !["point", "boolean"].includes(typeOf(one)));
   // In the list of searched fields, ^ begins a weight.
   if (names.length === 0 || names.length > FIELDS_MAX || names.some((one) => one === "" || one.includes("^")))
     return undefined;

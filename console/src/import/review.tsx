@@ -1,22 +1,21 @@
 // A dry run after each choice, and then the import.
 
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { countKeys } from "../keys/moves";
 import { type Bytes, fromText, fromWire, shown, toText } from "../lib/bytes";
 import { counted, number, size } from "../lib/format";
 import { allowLeaving, go, useLeaveWarning } from "../lib/route";
-import { collections } from "../node/actions";
-import type { Collection, Imported } from "../node/documents";
+import type { Imported } from "../node/documents";
 import { useLoad, useTask } from "../node/hooks";
-import { ask, failureOf } from "../node/send";
 import { may, prefixes, useSession } from "../node/session";
 import { type Parameter, Unreadable, upload } from "../node/upload";
 import { Button, Check, Field, submitting } from "../ui/controls";
 import { Failed, Notice, toast } from "../ui/feedback";
 import { changesOf, Offers, Questions, SyncPreview } from "./advice";
-import { chosenType, chosenValue, nameFor, withChoice, withSync } from "./choices";
-import { createCollection, FieldChoice, hasCollection, NO_CHANGES } from "./field_choice";
-import { KeyChoice, Preview, TableChoice } from "./preview";
+import { chosenType, chosenValue, described, nameFor, withChoice, withSync } from "./choices";
+import { countOf, destinationOf, likelyAmong } from "./destination";
+import { EncodingChoice } from "./encoding";
+import { createCollection, extendCollection, FieldChoice, NO_CHANGES } from "./field_choice";
+import { hasWholeValues, KeyChoice, Preview, TableChoice } from "./preview";
 import { proposalFor } from "./proposal";
 
 const CHOOSING_PAUSE_MS = 300;
@@ -30,22 +29,6 @@ const FURTHER_OPTIONS = {
   columns: ["Names, if there is no header", "id,name"],
   records: ["Array with the records", "data.items"],
 } as const;
-
-/** Null if the user may write the keys, but not read them. */
-const countOf = (prefix: Bytes, signal?: AbortSignal) =>
-  countKeys(prefix, signal).catch((error: unknown) => {
-    if (failureOf(error).kind !== "forbidden") throw error;
-    return null;
-  });
-
-/** The suggested points that the collection already searches by. Without them its values would lose their places. */
-async function formerPoints({ prefix, suggestions = [] }: Imported, signal: AbortSignal) {
-  const points = suggestions.filter(({ name }) => name === "point" || name === "type");
-  if (points.length === 0) return [];
-  const all = await ask<{ collections: Collection[] }>(collections(), { signal });
-  const geo = all.collections.find((one) => fromWire(prefix).startsWith(fromWire(one.prefix)))?.geo ?? [];
-  return points.filter(({ value }) => geo.some((field) => value.startsWith(`${field}=`)));
-}
 
 /** Only new keys can be counted while they are written. */
 function Progress({ prefix, items, isNew }: { prefix: Bytes; items: number; isNew: boolean }) {
@@ -68,67 +51,88 @@ function reportOf({ written, sync }: Imported): string {
   return `Synced: ${changesOf(sync)}, ${number(sync.deleted)} deleted.${kept}`;
 }
 
+const asksToReplace = ({ questions }: Unreadable) =>
+  questions.some(({ choices }) => choices.some(({ name }) => name === "replace"));
+
+/** If only the stored records are in the way, the file is still read, for its preview and its suggestions. */
+async function dryRun(file: File, chosen: Parameter[], signal: AbortSignal): Promise<Imported & { refusal?: Unreadable }> {
+  try {
+    return await upload(file, chosen, false, signal);
+  } catch (refusal) {
+    if (!(refusal instanceof Unreadable) || !asksToReplace(refusal)) throw refusal;
+    return { ...(await upload(file, withChoice(chosen, ["replace", "true"]), false, signal)), refusal };
+  }
+}
+
 export function Review({ file, onCancel }: { file: File; onCancel: () => void }) {
   const identity = useSession((now) => now.identity);
   const writable = toText(prefixes(identity, "write")[0] ?? "") ?? "";
-  // A dump has whole keys, which get a prefix only on request.
+  // A dump and an export have whole keys, which get a prefix only on request.
   const [isDump, setIsDump] = useState(false);
   const target = !isDump && may(identity, "collections") && writable === "" ? "collection" : "prefix";
   const [name, setName] = useState(target === "prefix" ? `${writable}${nameFor(file.name)}/` : nameFor(file.name));
   const [choices, setChoices] = useState<Parameter[]>([]);
   const choose = (choice: Parameter) => setChoices(withChoice(choices, choice));
   const [point, setPoint] = useState("");
-  const parameters: Parameter[] = [[target, name], ...choices];
+  const parameters: Parameter[] = [[target, name.trim()], ...choices];
   if (point) parameters.push(["point", point]);
   const syncs = chosenValue(choices, "sync") !== "";
   const checked = useLoad(
     async (signal) => {
-      const dry = await upload(file, parameters, false, signal);
-      const existing = await countOf(fromWire(dry.prefix), signal);
-      const isNew = target === "collection" && existing === 0 && !(await hasCollection(name, signal));
-      return { ...dry, existing, isNew, points: existing ? await formerPoints(dry, signal) : [] };
+      const dry = await dryRun(file, parameters, signal);
+      const destination = await destinationOf(dry, signal);
+      return { ...dry, ...destination, likely: likelyAmong(dry.suggestions ?? [], destination) };
     },
     [JSON.stringify(parameters)],
     CHOOSING_PAUSE_MS,
   );
-  const { data: found, failure, loading } = checked;
+  const { data: found, loading } = checked;
+  const failure = checked.failure ?? found?.refusal;
   useLayoutEffect(() => {
-    if (found?.format !== "dump" || isDump) return;
+    if (isDump || !found || !hasWholeValues(found)) return;
     setIsDump(true);
     setName("");
   }, [found]);
   // Each is ticked once, so that the user can still take it back.
   const ticked = useRef(new Set<string>()).current;
   useLayoutEffect(() => {
-    const fresh = found?.points.filter(({ value }) => !ticked.has(value)) ?? [];
+    const fresh = found?.likely.filter(({ value }) => !ticked.has(value)) ?? [];
     for (const { name, value } of fresh) {
       ticked.add(value);
       setChoices((before) => withChoice(before, [name, value]));
     }
   }, [found]);
   const [fieldChanges, setFieldChanges] = useState(NO_CHANGES);
-  const proposal = found?.isNew
-    ? proposalFor(found, (column) => chosenType(choices, column) || (found.columns?.[column] ?? ""))
-    : undefined;
+  const isNew = target === "collection" && found?.existing === 0 && !found.collection;
+  const mayExtend = may(identity, "collections") && found?.collection?.etag !== undefined && found.collection.index;
+  const proposed = isNew ? Object.keys(found.columns ?? {}) : mayExtend ? found.newColumns : [];
+  const typeOf = (column: string) => chosenType(choices, column) || (found?.columns?.[column] ?? "");
+  const proposal = found && proposalFor(found, proposed, typeOf);
+  const overwriting = choices.find(([option]) => option === "replace" || option === "merge")?.[0];
+  const answers = failure instanceof Unreadable ? failure.questions.flatMap((one) => one.choices) : [];
+  const meetsKeys = Boolean(found?.existing ?? found?.refusal);
+  const suggestions = [...(found?.suggestions ?? []), ...answers];
   const task = useTask();
   const isShown = useRef(true);
   useEffect(() => () => void (isShown.current = false), []);
   useLeaveWarning(task.busy);
-  // The preview of a sync that has failed is out of date.
+  // After a failure the preview is out of date.
   useEffect(() => {
-    if (task.failure && syncs) checked.reload();
+    if (task.failure) checked.reload();
   }, [task.failure]);
   const sync = failure || loading ? undefined : found?.sync;
   const ready = found && found.items > 0 && !failure && !loading && !task.busy;
   const start = () =>
     task.run(async () => {
-      if (proposal) await createCollection(name, proposal, fieldChanges);
+      if (proposal && found.collection) await extendCollection(found.collection, proposal, fieldChanges);
+      else if (proposal) await createCollection(name.trim(), proposal, fieldChanges);
       // A sync must not delete more than its preview said.
-      const done = await upload(file, withChoice(parameters, ["max_deletes", String(sync?.deleted ?? "")]), true);
+      const confirmed = sync ? withChoice(parameters, ["max_deletes", String(sync.deleted)]) : parameters;
+      const done = await upload(file, confirmed, true);
       toast(`${reportOf(done)} ${done.warnings.find((one) => !found?.warnings.includes(one)) ?? ""}`);
       if (!isShown.current) return;
       allowLeaving();
-      go("search", { [target]: fromText(name) });
+      go("search", { [target]: fromText(name.trim()) });
     });
   return (
     <form class="stack" aria-busy={loading} onSubmit={submitting(start)}>
@@ -156,20 +160,34 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
         </div>
         <div class="offers">
           <Offers suggestions={found?.suggestions ?? []} choices={choices} onChange={setChoices} />
-          {(syncs || Boolean(found?.existing && name)) && (
-            <Check checked={syncs} onChange={(on) => setChoices(withSync(choices, on, found?.suggestions))}>
+          {overwriting && (
+            <Check checked onChange={() => choose([overwriting, ""])}>
+              {described({ name: overwriting, value: "true" })}
+            </Check>
+          )}
+          {(syncs || (meetsKeys && name !== "")) && (
+            <Check checked={syncs} onChange={(on) => setChoices(withSync(choices, on, suggestions))}>
               Sync: also delete the keys that the file lacks
             </Check>
           )}
         </div>
         {sync && <SyncPreview sync={sync} />}
-        {failure instanceof Unreadable ? (
+        {failure instanceof Unreadable && failure.suggestions.some(({ value }) => value === "windows-1252") ? (
+          <EncodingChoice file={file} choose={(encoding) => choose(["encoding", encoding])} />
+        ) : failure instanceof Unreadable ? (
           <Questions failure={failure} choose={choose} />
         ) : (
           <Failed failure={failure} retry={checked.reload} />
         )}
         {found && found.items > 0 && <Preview found={found} choices={parameters} choose={choose} />}
-        {proposal && !failure && <FieldChoice proposal={proposal} changes={fieldChanges} onChange={setFieldChanges} />}
+        {proposal && !failure && (
+          <FieldChoice
+            collection={found.collection}
+            proposal={proposal}
+            changes={fieldChanges}
+            onChange={setFieldChanges}
+          />
+        )}
         <details>
           <summary>More options</summary>
           <div class="sides">
@@ -198,7 +216,7 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
           tone="warn"
           title={`${shown(fromWire(found.prefix)) || "The cluster"} has ${counted(found.existing, "key")} already.`}
         >
-          <p>Records with the same keys overwrite them.</p>
+          <p>Records with the same keys {overwriting === "merge" ? "change" : "overwrite"} them.</p>
         </Notice>
       ) : null}
       <Failed failure={task.failure} />

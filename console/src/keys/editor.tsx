@@ -1,8 +1,9 @@
 // Creates or changes a value, on condition that nobody else has done so meanwhile.
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { type Bytes, fromText, toText } from "../lib/bytes";
+import type { Bytes } from "../lib/bytes";
 import { number } from "../lib/format";
+import { keysAsText, keysIn } from "../lib/lists";
 import { useLeaveWarning } from "../lib/route";
 import { converted, type Draft, draftOf, type Kind, KIND_NAMES, likelyKindOf, type Value, valueOf } from "../lib/value";
 import * as actions from "../node/actions";
@@ -23,15 +24,24 @@ interface Conflict {
 
 const expires = (stored: Stored | null) => stored !== null && (stored.expiresAt !== null || stored.lease !== null);
 
-function BothSides({ theirs, mine }: Conflict) {
+function BothSides({ base, theirs, mine }: Conflict & { base: Stored | null }) {
+  const heading = useRef<HTMLDivElement>(null);
+  // The button that had the focus now overwrites.
+  useLayoutEffect(() => heading.current?.focus(), [theirs]);
   return (
-    <>
+    <div class="stack" ref={heading} tabIndex={-1}>
       <Notice
         tone="warn"
         title={theirs ? "Someone else has changed this key." : "This key was deleted, or has expired."}
       >
         <p>Your value was not saved.{expires(theirs) && " The stored one has a TTL or lease."}</p>
       </Notice>
+      {base && theirs && (
+        <section class="stack" aria-label="Their change">
+          <h3>Their change</h3>
+          <Diff before={base} after={theirs} />
+        </section>
+      )}
       <div class="sides">
         <section class="stack" aria-label="Stored now">
           <h3>Stored now{theirs && ` · revision ${number(theirs.revision)}`}</h3>
@@ -42,7 +52,7 @@ function BothSides({ theirs, mine }: Conflict) {
           <Diff before={theirs} after={mine} only="after" />
         </section>
       </div>
-    </>
+    </div>
   );
 }
 
@@ -67,7 +77,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
   const initial = useMemo((): Draft => (base ? draftOf(base) : { kind: "text", text: "", style: "plain" }), []);
   const [draft, setDraft] = useState(initial);
   const [kindIsChosen, setKindIsChosen] = useState(base !== null);
-  const [typedName, setTypedName] = useState(toText(prefix) ?? "");
+  const [typedName, setTypedName] = useState(keysAsText([prefix]));
   const [chosenExpiry, setExpiry] = useState<Expiry>("keep");
   const [expiryText, setExpiryText] = useState("");
   const [conflict, setConflict] = useState<Conflict | null>(null);
@@ -76,7 +86,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
   const task = useTask();
   const replaced = conflict ? conflict.theirs : base;
   const expiry = chosenExpiry === "keep" && !expires(replaced) ? "never" : chosenExpiry;
-  const key = name ?? fromText(typedName);
+  const key = name ?? keysIn(typedName)[0] ?? "";
   useLeaveWarning(draft.text !== initial.text);
   useLayoutEffect(() => form.current?.querySelector<HTMLElement>("input[type=text], textarea")?.focus(), []);
 
@@ -120,12 +130,13 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
     ["ttl", "After a time"],
     ["lease", "With a lease"],
   ];
+  // Overwriting takes a look at both sides, and the button.
+  const submit = () => conflict ?? save();
   const onKeyDown = (event: KeyboardEvent) => {
-    // Overwriting takes a look at both sides, and the button.
-    if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.repeat && !conflict) save();
+    if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.repeat) submit();
   };
   return (
-    <form class="stack" ref={form} onSubmit={submitting(save)} onKeyDown={onKeyDown}>
+    <form class="stack" ref={form} onSubmit={submitting(submit)} onKeyDown={onKeyDown}>
       {name === null && (
         <Field
           label="Key"
@@ -135,7 +146,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
           onInput={(text) => (setTypedName(text), setConflict(null))}
         />
       )}
-      {conflict && <BothSides {...conflict} />}
+      {conflict && <BothSides base={base} {...conflict} />}
       <Segments label="Type" value={draft.kind} options={KIND_NAMES} onChange={changeKind} />
       <Field
         label="Value"
@@ -160,7 +171,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
       <Failed failure={task.failure} />
       <Slow waiting={task.busy} />
       <div class="row">
-        <Button look={conflict ? "danger" : "primary"} disabled={task.busy}>
+        <Button look={conflict ? "danger" : "primary"} disabled={task.busy} onClick={conflict ? save : undefined}>
           {conflict ? "Overwrite with mine" : "Save"}
         </Button>
         <Button onClick={onCancel}>{conflict ? "Discard mine" : "Cancel"}</Button>

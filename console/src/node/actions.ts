@@ -57,6 +57,15 @@ const loop = (name: string, call: string) => `for ${name} in db.${call}:\n    pr
 /** Without a quorum only the node's own copy can be read. */
 const freshness = () => (session.state.reach === "no-quorum" ? { consistency: "stale" } : {});
 
+/**
+ * Makes a change of a user, role or collection depend on what the page has shown of it. Undefined: it did not exist.
+ * Copied code is for later, so it has no such condition.
+ */
+export function ifStill(seen: { etag?: string } | undefined, action: Action): Action {
+  const condition = { [seen ? "If-Match" : "If-None-Match"]: seen?.etag ? `"${seen.etag}"` : "*" };
+  return { ...action, headers: { ...action.headers, ...condition }, shownAs: action.shownAs ?? action };
+}
+
 // Keys
 
 export function listDirectory(prefix: Bytes, cursor = ""): Action {
@@ -88,12 +97,6 @@ interface PageOptions {
 
 export const readPage = (prefix: Bytes, options: PageOptions): Action =>
   get("/v1/kv", { prefix, ...options, ...freshness() });
-
-/** `end`: only the keys before it. */
-export const deletePrefix = (prefix: Bytes, end?: Bytes): Action => ({
-  method: "DELETE",
-  target: target("/v1/kv", { prefix, end }),
-});
 
 export const transact = (body: string): Action => ({ ...withJson("POST", "/v1/txn", {}), body: fromText(body) });
 

@@ -178,6 +178,8 @@ export interface Collection extends CollectionSettings {
   progress: number;
   memory_bytes: number;
   warnings?: string[];
+  /** It is missing if a part of the settings is withheld. */
+  etag?: string;
 }
 
 export interface ResidentMemory {
@@ -260,12 +262,14 @@ export interface Role {
   read_ranges?: RoleRange[];
   write_ranges?: RoleRange[];
   cluster: string[];
+  etag?: string;
 }
 
 export interface User {
   name: string;
   roles: string[];
   has_password: boolean;
+  etag?: string;
 }
 
 export interface Token {

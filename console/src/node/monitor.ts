@@ -1,12 +1,31 @@
 // Asks the node how it is, while the page can be seen.
 
+import { link } from "../lib/route";
 import * as actions from "./actions";
 import type { Identity, Status } from "./documents";
-import { ask, Failure } from "./send";
-import { may, type Reach, session, setToken } from "./session";
+import { ask, Failure, failureOf } from "./send";
+import { may, type Reach, type Session, session, setToken } from "./session";
 
 const PERIOD_MS = 2000;
 const TIMEOUT_MS = 4000;
+
+/** The last user whose data the page has shown. */
+let viewer: string | null = null;
+
+/** Loads the console anew, so that nothing that was read stays on the page or in its address. */
+function startAnew(page: string): void {
+  history.replaceState(null, "", link(page));
+  location.reload();
+}
+
+/** Returns whether the token is no longer valid. */
+async function revoke({ secret, login = "" }: NonNullable<Session["unrevoked"]>): Promise<boolean> {
+  const action = { ...actions.revokeToken(login), write: false }; // a repetition does no harm
+  return ask(action, { token: secret, timeout: TIMEOUT_MS }).then(
+    () => true,
+    (error: unknown) => failureOf(error).kind === "signed-out",
+  );
+}
 
 async function identify(): Promise<void> {
   const { token } = session.state;
@@ -56,6 +75,12 @@ function reachAfter(error: unknown): Reach {
 export function startMonitor(): void {
   let busy = false;
   const check = async () => {
+    const { unrevoked } = session.state;
+    if (unrevoked && !busy) {
+      busy = true;
+      if (await revoke(unrevoked).finally(() => (busy = false))) startAnew("access");
+      return;
+    }
     if (busy || (session.state.reach && document.hidden) || session.state.signIn) return;
     busy = true;
     const reach = await probe()
@@ -68,6 +93,7 @@ export function startMonitor(): void {
   };
   let asking = session.state.signIn;
   session.subscribe(() => {
+    viewer = session.state.identity?.user ?? viewer;
     if (asking === session.state.signIn) return;
     asking = session.state.signIn;
     if (asking === "expired") goOnIfOpen().catch(reachAfter);
@@ -77,11 +103,21 @@ export function startMonitor(): void {
   document.addEventListener("visibilitychange", () => void check());
 }
 
+/** The page stays only for the user whose token has expired. For another one, this does not return. */
+async function takeOver(user: string, token: Session["token"]): Promise<void> {
+  const { unrevoked } = session.state;
+  if (unrevoked) await revoke(unrevoked);
+  setToken(token);
+  if (!unrevoked && (viewer ?? user) === user) return;
+  startAnew("search");
+  await new Promise(() => undefined);
+}
+
 /** Throws, and changes nothing, unless the node accepts the token. */
 export async function signInWithToken(secret: string, login?: string): Promise<void> {
   const identity = await ask<Identity>(actions.whoami(), { token: secret });
   if (identity.user === null) throw new Failure("refused", "The token is not known.");
-  setToken({ secret, login });
+  await takeOver(identity.user, { secret, login });
   session.update({ identity, signIn: null, epoch: session.state.epoch + 1 });
 }
 
@@ -89,7 +125,7 @@ export async function signInWithToken(secret: string, login?: string): Promise<v
 async function signInLocally(user: string, password: string): Promise<void> {
   const { token } = await ask<{ token: string }>(actions.login(user, password, true), { token: null });
   const status = await ask<Status>(actions.status(), { token });
-  setToken({ secret: token, local: true });
+  await takeOver(user, { secret: token, local: true });
   session.update({ status, identity: null, reach: "no-quorum", signIn: null, epoch: session.state.epoch + 1 });
 }
 
@@ -103,12 +139,13 @@ export async function signIn(user: string, password: string): Promise<void> {
   );
 }
 
-/** Forgets the token even if it cannot be revoked, and then throws. */
+/** Forgets the token. If the node does not revoke it, the monitor keeps trying. */
 export async function signOut(): Promise<void> {
   const { token } = session.state;
   setToken(null);
-  if (token?.login) await ask(actions.revokeToken(token.login), { token: token.secret });
-  location.reload(); // nothing that was read stays on the page
+  if (!token?.login || (await revoke(token))) return startAnew("access");
+  history.replaceState(null, "", link("access"));
+  session.update({ unrevoked: token, identity: null, status: null, signIn: "needed" });
 }
 
 /** After a change of users, roles or tokens. */

@@ -50,7 +50,7 @@ export function failureOf(error: unknown): Failure {
   if (error instanceof OutcomeUnknown)
     return as("unknown", "There was no response. Check the current state before you retry.");
   if (problem === "precondition-failed")
-    return as("refused", "Someone else changed the key in the meantime, so nothing was done.");
+    return as("refused", "Someone else changed this in the meantime, so nothing was done. Open it again to see how.");
   if (status === 401) return as("signed-out");
   if (status === 403) return as("forbidden");
   if (!(error instanceof Unavailable) || status === 507) return as("refused");

@@ -12,6 +12,8 @@ export interface Session {
   identity: Identity | null;
   /** Why the dialog for signing in is open. */
   signIn: "needed" | "expired" | "asked" | null;
+  /** The user has signed out, but the node has not revoked this token yet. No page is shown then. */
+  unrevoked: { secret: string; login?: string } | null;
   /** That dialog waits while another one is submitted, which may sign in by itself. */
   submitting: boolean;
   /** Null until the first answer or failure. */
@@ -29,6 +31,7 @@ export const session = new Store<Session>({
   token: JSON.parse(sessionStorage.getItem(TOKEN_ITEM) ?? "null") as Session["token"],
   identity: null,
   signIn: null,
+  unrevoked: null,
   submitting: false,
   reach: null,
   status: null,

@@ -40,11 +40,11 @@ export function CollectionsPage() {
   const close = () => {
     setEditing(null);
     setDeleting(null);
+    loaded.reload();
   };
   const done = (text: string) => () => {
     close();
     toast(text);
-    loaded.reload();
   };
   const cells = (one: Collection) => [
     <a href={link("search", { collection: fromText(one.name) })}>{one.name}</a>,
@@ -119,7 +119,7 @@ export function CollectionsPage() {
             drop_vectors: Boolean(deleting.client_vectors) && deleting.vectors > 0,
             expose_keys: !deleting.index,
           }}
-          action={(confirmed) => actions.removeCollection(deleting.name, confirmed)}
+          action={(confirmed) => actions.ifStill(deleting, actions.removeCollection(deleting.name, confirmed))}
           onDone={done("The collection was deleted.")}
           onClose={close}
         >

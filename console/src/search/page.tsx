@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { shown } from "../lib/bytes";
-import { link, remember, type Route } from "../lib/route";
+import { link, type Route } from "../lib/route";
 import * as actions from "../node/actions";
 import type { Collection } from "../node/documents";
 import { useLoad } from "../node/hooks";
@@ -16,10 +16,11 @@ import { Boosts } from "./boosts";
 import { ByFilterDialog } from "./by_filter";
 import { fieldsOfKind } from "./facet_choice";
 import { Facets } from "./facets";
+import { useHistory } from "./history";
 import { NOWHERE, placeOf } from "./place";
 import { PlaceFields } from "./place_fields";
 import type { Mode, Query, Results } from "./query";
-import { BY_DISTANCE, fieldName, isNarrowed, runQuery, searchOf, sortName, sortOf } from "./query";
+import { BY_DISTANCE, fieldName, isNarrowed, runQuery, sortName, sortOf } from "./query";
 import { ExportHits, Hits, Remarks, totalOf } from "./results";
 
 const TYPING_PAUSE_MS = 100;
@@ -62,12 +63,11 @@ interface FiltersProps {
 
 function Filters({ query, results, geo, change }: FiltersProps) {
   const { place, boost } = query;
-  const [changing, setChanging] = useState(false);
+  // These are the results that the page showed when the dialog was opened.
+  const [changing, setChanging] = useState<Results>();
   const writes = useSession(
     ({ identity }) => prefixes(identity, "write").length + ranges(identity, "write").length > 0,
   );
-  // The results lag behind what is typed.
-  const search = searchOf(query, false);
   const times = fieldsOfKind(results?.fields ?? new Map(), "time");
   // What an address has set stays in view, so that it can be taken back.
   const placed = geo.length > 0 || Boolean(place.point || place.edges);
@@ -86,11 +86,16 @@ function Filters({ query, results, geo, change }: FiltersProps) {
       {results && isNarrowed(results.search) && (
         <div class="stack narrowed">
           <Button onClick={() => change(UNNARROWED)}>Clear filters</Button>
-          {search.filter && writes && <Button onClick={() => setChanging(true)}>Patch or delete…</Button>}
+          {results.search.filter && writes && (
+            // The results lag behind what is typed.
+            <Button disabled={results.query !== query} onClick={() => setChanging(results)}>
+              Patch or delete…
+            </Button>
+          )}
         </div>
       )}
       {/* Closing searches again, also after a failure: a part may be done. */}
-      {changing && <ByFilterDialog search={search} onClose={() => (setChanging(false), change({}))} />}
+      {changing && <ByFilterDialog results={changing} onClose={() => (setChanging(undefined), change({}))} />}
       {results && <Facets query={query} results={results} change={change} />}
       {(boostable || boost) && <Boosts query={query} times={times} onChange={(typed) => change({ boost: typed })} />}
     </>
@@ -143,6 +148,7 @@ export function SearchPage(route: Route) {
   );
   const results = (last.current = loaded.data);
 
+  const remember = useHistory(route);
   const followed = useRef(route.parameters);
   useLayoutEffect(() => {
     if (followed.current !== route.parameters) setQuery(queryIn(route));
@@ -152,7 +158,7 @@ export function SearchPage(route: Route) {
   const change = (changes: Partial<Query>) => {
     const next = { ...query, page: 0, offered: results?.shown ?? [], ...changes };
     setQuery(next);
-    remember("search", parametersOf(next));
+    remember(parametersOf(query), parametersOf(next));
   };
 
   return (

@@ -168,14 +168,17 @@ export const withGroup = (hit: Hit): Hit[] => [hit, ...(hit.group_hits ?? [])];
 
 export function searchOf(query: Query, byMeaning: boolean): actions.Search {
   const typed = !query.like && !["", "*"].includes(query.q.trim());
-  const mode = typed && byMeaning ? query.mode : "text";
+  const chosen = typed && byMeaning ? query.mode : "text";
+  // A node sorts what is found by meaning only together with what is found by words.
+  const mode = chosen === "semantic" && sortOf(query) ? "hybrid" : chosen;
   const boosts = boostsOf(query);
   return {
     q: typed ? query.q : "*",
     mode,
-    as_you_type: (typed && mode !== "semantic") || undefined,
+    as_you_type: (typed && chosen !== "semantic") || undefined,
     relevant: mode !== "text" || undefined,
-    min_similarity: mode === "text" || query.distant ? undefined : "auto",
+    // Without the words to fall back on, a fixed threshold would hide the best matches of many queries.
+    min_similarity: chosen === "hybrid" && !query.distant ? "auto" : undefined,
     collection: query.collection || undefined,
     prefix: query.prefix || undefined,
     filter: filterOf(query),

@@ -56,7 +56,10 @@ export function Remarks({ results, change }: ResultsProps) {
           {counted(pending, "value is", "values are")} still waiting for the model, and found by words only.
         </p>
       )}
-      {embedded && !search.min_similarity && (
+      {embedded && results.query.mode === "semantic" && search.sort && (
+        <p class="muted">A sort also takes the values that have the words.</p>
+      )}
+      {embedded && results.query.mode === "hybrid" && !search.min_similarity && (
         <div class="row">
           <p class="muted">Distant matches are included. They may have little to do with the query.</p>
           <Button onClick={() => change({ distant: false })}>Hide distant matches</Button>

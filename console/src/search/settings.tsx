@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import * as actions from "../node/actions";
 import type { Collection } from "../node/documents";
 import { Button, Check, Field, Select } from "../ui/controls";
-import { Notice, Replacing } from "../ui/feedback";
+import { isTaken, Notice, Taken } from "../ui/feedback";
 import { CollectionDialog } from "./collection_dialog";
 import { type Form, formOf, type RuleForm, settingsOf } from "./settings_form";
 
@@ -85,7 +85,7 @@ interface SettingsProps {
 export function Settings({ old, all, onDone, onClose }: SettingsProps) {
   const [form, setForm] = useState(() => formOf(old));
   const [unfolded, setUnfolded] = useState(isTuned(form));
-  const settings = settingsOf(form, old ?? all.find(({ name }) => name === form.name));
+  const settings = settingsOf(form, old);
   const incomplete = old?.warnings?.some((warning) => warning.startsWith(KEYS_WITHHELD));
   const text = (name: Exclude<keyof Form, "index" | "embed" | "htmlText" | "rules">) => ({
     value: form[name],
@@ -95,8 +95,8 @@ export function Settings({ old, all, onDone, onClose }: SettingsProps) {
     <CollectionDialog
       title={old ? `Collection ${old.name}` : "New collection"}
       verb="Save"
-      disabled={incomplete}
-      action={(confirmed) => actions.putCollection(form.name, settings, confirmed)}
+      disabled={incomplete || (!old && isTaken(form.name, all))}
+      action={(confirmed) => actions.ifStill(old, actions.putCollection(form.name, settings, confirmed))}
       onDone={onDone}
       onClose={onClose}
     >
@@ -107,7 +107,7 @@ export function Settings({ old, all, onDone, onClose }: SettingsProps) {
         {!old && <Field label="Name" required autofocus {...text("name")} />}
         <Field label="Prefix" placeholder={`${form.name || "name"}/`} {...text("prefix")} />
       </div>
-      {!old && <Replacing name={form.name} taken={all} />}
+      {!old && <Taken name={form.name} taken={all} />}
       <Check checked={form.index} onChange={(index) => setForm({ ...form, index })}>
         Its values can be searched
       </Check>

@@ -1,6 +1,6 @@
 // The settings of a collection as the texts of a form, and back. Saving replaces all of them, so each must survive.
 
-import { fromWire, shown, toWire } from "../lib/bytes";
+import { fromWire, toWire } from "../lib/bytes";
 import { keysAsText, keysIn, listAsText, listIn } from "../lib/lists";
 import type { Collection, CollectionSettings } from "../node/documents";
 
@@ -14,7 +14,7 @@ export interface RuleForm {
 export function formOf(old: Collection | undefined) {
   return {
     name: old?.name ?? "",
-    prefix: old ? shown(fromWire(old.prefix)) : "",
+    prefix: old ? keysAsText([fromWire(old.prefix)]) : "",
     index: old?.index ?? true,
     fields: listAsText(old?.fields ?? [], ","),
     embed: old?.embed !== false,
@@ -51,7 +51,7 @@ function modelOf({ source, model, dimension, metric }: Form, old: Collection | u
 export function settingsOf(form: Form, old: Collection | undefined): CollectionSettings {
   const embedded = listIn(form.embedded, ",");
   return {
-    prefix: old && form.prefix === shown(fromWire(old.prefix)) ? old.prefix : form.prefix || `${form.name}/`,
+    prefix: toWire(keysIn(form.prefix)[0] ?? (old?.prefix === "" ? "" : `${form.name}/`)),
     index: form.index,
     fields: listIn(form.fields, ","),
     embed: form.embed && (embedded.length === 0 || embedded),

@@ -24,11 +24,11 @@ export function Notice({ tone, title, children }: { tone: Tone; title: string; c
   );
 }
 
+export const isTaken = (name: string, taken: { name: string }[]): boolean => taken.some((one) => one.name === name);
+
 /** For a form that makes something new. */
-export function Replacing({ name, taken }: { name: string; taken: { name: string }[] }) {
-  return taken.some((one) => one.name === name) ? (
-    <Notice tone="warn" title={`${name} exists. Saving replaces its settings.`} />
-  ) : null;
+export function Taken({ name, taken }: { name: string; taken: { name: string }[] }) {
+  return isTaken(name, taken) ? <Notice tone="warn" title={`${name} exists. Edit it, or choose another name.`} /> : null;
 }
 
 const TITLES: Record<Failure["kind"], string> = {

@@ -12,6 +12,7 @@ import { type Kind, KIND_NAMES, readable, type Value } from "../lib/value";
 const CHARACTERS_MAX = 100_000;
 const BYTES_MAX = 16_384;
 const DIFF_LINES_MAX = 200;
+const DIFF_CONTEXT_CHARACTERS = 200;
 
 function coloured(json: string): ComponentChildren[] {
   const parts: ComponentChildren[] = [];
@@ -45,12 +46,16 @@ export function ValueView({ value, as = value.kind }: { value: Value; as?: Kind 
   );
 }
 
-function Line({ line: { change, text: whole, differs = [0, 0] } }: { line: DiffLine }) {
-  const text = whole.length > CHARACTERS_MAX ? `${whole.slice(0, CHARACTERS_MAX)}…` : whole;
+function Line({ line: { change, text: whole, differs: inWhole = [0, 0] } }: { line: DiffLine }) {
+  // Of a line that is too long, the part around the difference is shown.
+  const start = whole.length > CHARACTERS_MAX ? Math.max(0, inWhole[0] - DIFF_CONTEXT_CHARACTERS) : 0;
+  const text = whole.slice(start, start + CHARACTERS_MAX) + (whole.length > start + CHARACTERS_MAX ? "…" : "");
+  const differs: [number, number] = [inWhole[0] - start, inWhole[1] - start];
   const Tag = ({ same: "span", removed: "del", added: "ins" } as const)[change];
   const changed = text.slice(...differs);
   return (
     <Tag class="line">
+      {start > 0 && "…"}
       {text.slice(0, differs[0])}
       {changed && <mark>{changed}</mark>}
       {text.slice(differs[1])}

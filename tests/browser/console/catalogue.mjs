@@ -98,7 +98,7 @@ export async function syncDeletesWhatItShowed(visit) {
   assert.equal((await keysOf(visit)).length, 6);
 
   await drop(page, "shop.csv", "id,name\n1,a\n");
-  await sees(page, "1 record");
+  await button(page, "Replace the stored records").waitFor();
   await tick(page, "Sync").check();
   await page.getByRole("status").getByRole("button", { name: "5 keys" }).click();
   await button(page, "Import, and delete 5 keys").click();
@@ -144,11 +144,10 @@ export async function cutTotals(visit) {
 export async function patchAndDeleteByFilter(visit) {
   await fillShop(visit);
   await visit.put("other", { brand: "Moss" });
-  const page = await visit.open("n1", "search?collection=shop&q=kettle&mode=text&filter=brand=Moss", CLIPBOARD);
+  const page = await visit.open("n1", "search?collection=shop&filter=brand=Moss", CLIPBOARD);
   await button(page, "Patch or delete…").click();
   await sees(dialog(page), "This affects 4 values in the collection shop");
   await sees(dialog(page), "It begins with shop/1, shop/2, shop/3");
-  await sees(dialog(page), "not the search for “kettle”");
   await field(page, "Fields to set").fill('{"n": 9007199254740993}');
   await sees(page, "would round");
   await field(page, "Fields to set").fill('{"on_sale": true, "at": null, "added": null}');
@@ -158,6 +157,9 @@ export async function patchAndDeleteByFilter(visit) {
     await fillShop(visit);
   };
   await runCopied(page, dialog(page), isPatched);
+  await confirm(page, "Cancel"); // the values were written again since they were counted
+  await button(page, "Patch or delete…").click();
+  await field(page, "Fields to set").fill('{"on_sale": true, "at": null, "added": null}');
   await confirm(page, "Patch 4 values");
   await isPatched();
 
@@ -169,6 +171,9 @@ export async function patchAndDeleteByFilter(visit) {
     await fillShop(visit);
   };
   await runCopied(page, dialog(page), isDeleted);
+  await confirm(page, "Cancel");
+  await button(page, "Patch or delete…").click();
+  await radio(page, "Delete").check();
   await confirm(page, "Delete 4 values");
   await sees(page, "Nothing was found");
   await isDeleted();

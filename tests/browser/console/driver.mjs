@@ -11,7 +11,9 @@ import * as edges from "./edges.mjs";
 import * as files from "./files.mjs";
 import * as keys from "./keys.mjs";
 import * as live from "./live.mjs";
+import * as meanwhile from "./meanwhile.mjs";
 import * as search from "./search.mjs";
+import * as secondImport from "./second_import.mjs";
 import * as texts from "./texts.mjs";
 import * as tuning from "./tuning.mjs";
 import * as units from "./units.mjs";
@@ -26,7 +28,9 @@ const scenarios = {
   ...files,
   ...keys,
   ...live,
+  ...meanwhile,
   ...search,
+  ...secondImport,
   ...texts,
   ...tuning,
   ...units,

@@ -181,7 +181,7 @@ export async function twoEditors(visit) {
   await button(bob, "Overwrite with mine").click();
   await hasTexts(ada.locator("pre"), ["the right draft"]);
   await button(dialog(ada), "Delete").click();
-  await sees(ada, "Someone else changed the key in the meantime");
+  await sees(ada, "Someone else changed this in the meantime");
   const { bytes, headers } = await visit.get("shared");
   assert.deepEqual([String(bytes), headers.has("Troupe-TTL-Ms")], ["the right draft", true]);
 }

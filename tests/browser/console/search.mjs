@@ -95,16 +95,39 @@ export async function nonsenseFindsNothing(visit) {
   await hits(page).locator("mark").first().waitFor();
   const marks = await hits(page).locator("mark").allTextContents();
   assert.ok(!marks.some((word) => /^(?:with|to)/i.test(word)), String(marks));
-  for (const mode of ["Both", "Meaning"]) {
-    await radio(page, mode).check();
-    await searchBox(page).fill("zzqqxx");
-    await sees(page, "No value is close to this in meaning");
-    await isAccessible(page);
-    await button(page, "Show distant matches").click();
-    await page.reload();
-    await hits(page).first().waitFor();
-    await button(page, "Hide distant matches").click();
-    await sees(page, "Nothing was found");
+  await searchBox(page).fill("zzqqxx");
+  await sees(page, "No value is close to this in meaning");
+  await isAccessible(page);
+  await button(page, "Show distant matches").click();
+  await page.reload();
+  await hits(page).first().waitFor();
+  await button(page, "Hide distant matches").click();
+  await sees(page, "Nothing was found");
+}
+
+export async function meaningShowsTheNearestAndSorts(visit) {
+  const q = "gift for a gardener";
+  const search = async (options) => (await visit.request("POST", "/v1/search", { q, mode: "semantic", ...options })).json();
+  const [near, nearest] = [await search({ min_similarity: "auto" }), await search({ relevant: true })];
+  assert.ok(near.total < nearest.total, "the threshold would hide some");
+  const page = await visit.open("n1", `search?q=${q}&mode=semantic`);
+  await showsTotal(page, nearest.total);
+  await field(page, "Sort").selectOption("price:asc");
+  await sees(page, "A sort also takes");
+  assert.equal(await page.getByRole("alert").count(), 0);
+}
+
+export async function backReturnsToThePreviousSearch(visit) {
+  const page = await visit.open("n1", "search?mode=text");
+  await searchBox(page).pressSequentially("kettle");
+  await field(page, "Sort").selectOption("@revision:desc");
+  await searchBox(page).selectText();
+  await searchBox(page).pressSequentially("lamp");
+  for (const [q, sort] of [["kettle", "@revision:desc"], ["kettle", ""], ["", ""]]) {
+    await page.goBack();
+    await eventually(async () =>
+      assert.deepEqual([await searchBox(page).inputValue(), await field(page, "Sort").inputValue()], [q, sort]),
+    );
   }
 }
 
@@ -112,8 +135,7 @@ export async function filterFindsWhatBetterMatchesHide(visit) {
   const [q, filter] = ["I forgot my password", "id=1072"];
   const hidden = await visit.request("POST", "/v1/search", { q, filter, mode: "semantic", relevant: true });
   assert.equal(hidden.json().total, 0);
-  await firstHitIs(await visit.open("n1", `search?q=${q}&mode=semantic&distant=1&filter=${filter}`), "products/1072");
-  await sees(await visit.open("n1", `search?q=${q}&mode=semantic&filter=${filter}`), "Nothing was found");
+  await firstHitIs(await visit.open("n1", `search?q=${q}&mode=semantic&filter=${filter}`), "products/1072");
 }
 
 export async function facetsRangesAndSorting(visit) {

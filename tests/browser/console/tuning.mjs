@@ -18,7 +18,7 @@ async function putCollection(visit, name, settings) {
 
 async function settingsOf(visit, name) {
   const all = (await visit.request("GET", `/v1/collections/${name}`)).json();
-  const state = ["name", "documents", "vectors", "ready", "progress", "memory_bytes", "warnings"];
+  const state = ["name", "documents", "vectors", "ready", "progress", "memory_bytes", "warnings", "etag"];
   return Object.fromEntries(Object.entries(all).filter(([member]) => !state.includes(member)));
 }
 

@@ -1,0 +1,194 @@
+#include "formats/import/overwrite_check.hpp"
+
+#include "command/json_merge.hpp"
+#include "formats/import/console_export.hpp"
+#include "formats/import/json_paths.hpp"
+
+#include <algorithm>
+
+namespace troupe::importer {
+
+namespace {
+
+constexpr std::uint32_t compared_page_min = 8;
+constexpr std::uint32_t compared_page_max = 4'096;
+
+choice replace_choice() {
+  return {"--replace", "true", "Replace the stored records"};
+}
+
+} // namespace
+
+void overwrite_check::visit_sample(const record_visitor& visit) const {
+  for (const auto& stored : sample_)
+    if (const auto object = as_json_object(stored); !object.empty())
+      visit(std::string_view{stored.key}.substr(given_.prefix.size()), object);
+}
+
+void overwrite_check::find_key_fields() {
+  bool is_first = true;
+  visit_sample([&](std::string_view key, std::string_view object) {
+    const auto members = members_of(object);
+    if (std::exchange(is_first, false)) {
+      may_have_row_numbers_ = key == "1";
+      for (const auto& one : members)
+        key_fields_.push_back(one.name);
+    }
+    may_have_row_numbers_ = may_have_row_numbers_ && std::ranges::all_of(key, is_digit);
+    std::erase_if(key_fields_, [&](const std::string& name) {
+      const auto text = cell_text_of(value_at(members, name));
+      return trimmed(text) != key && without_zero_fraction(text) != key;
+    });
+  });
+  // These would be the keys anyway.
+  std::stable_partition(key_fields_.begin(), key_fields_.end(), [](const std::string& name) {
+    return same_name(name, "id") || same_name(name, "key");
+  });
+}
+
+result<void> overwrite_check::begin() {
+  const auto readable = rights_.read.with_prefix(given_.prefix);
+  for (auto keys = readable.ranges().begin(); keys != readable.ranges().end() && sample_.empty(); ++keys) {
+    auto page = read_({.start = keys->start, .end = keys->end, .at = {}});
+    if (!page) return page.error();
+    sample_ = std::move(page->items);
+  }
+  find_key_fields();
+  // Without a prefix, the first records of the cluster need have nothing to do with the file.
+  if (given_.prefix.empty() || sample_.empty()) return {};
+  // A column that counts the rows is as little a key as their numbers are.
+  if (!may_have_row_numbers_) given_.stored_key_fields = key_fields_;
+  if (!given_.each_stored)
+    given_.each_stored = [this](const record_visitor& visit) {
+      visit_sample(visit);
+      return result<void>{};
+    };
+  return {};
+}
+
+void overwrite_check::list_key(const std::string& key) {
+  keys_.push_back(key);
+  key_bytes_ += sizeof(std::string) + key.size();
+  if (key_bytes_ <= listed_key_bytes_max) return;
+  const auto ends = std::minmax_element(keys_.begin(), keys_.end());
+  keys_ = std::vector{*ends.first, *ends.second};
+}
+
+result<void> overwrite_check::add(const item& one, const description& about) {
+  // Dumps and directories have whole values, under keys that their user has chosen.
+  if (given_.existing == existing_records::replace || about.record_count == 0) return {};
+  if (given_.existing == existing_records::merge && !about.key_field)
+    return refusal("a merge needs a key column, because row numbers shift; name it with --key-field");
+  if (!rights_.read.contains(one.key()))
+    return ask(given_,
+               {"the user " + rights_.user + " may not read " + quoted_key(one.key()) +
+                    ", so the import cannot tell what it would overwrite",
+                {replace_choice()}},
+               "Add --replace to write all the same");
+  if (sample_.empty()) return {};
+  const auto value = one.put()->value.view();
+  if (fields_of_table_ == 0 && !about.shape.empty()) fields_of_table_ = fields_.number_of(about.shape);
+  auto fields = fields_of_table_;
+  if (one.object().empty())
+    fields = no_object;
+  else if (about.shape.empty() && about.key_field)
+    fields = fields_.number_of(value);
+  records_.push_back({hashes_of(one.key(), value), static_cast<std::uint32_t>(one.where.line), fields});
+  list_key(one.key());
+  return {};
+}
+
+/// Whether a stored record may be unrelated to the one that the file has under its key.
+bool overwrite_check::may_be_other_record(const description& about) const {
+  if (!about.key_field) return true;
+  return may_have_row_numbers_ && *about.key_field != export_key_column &&
+         !find_name(key_fields_, *about.key_field);
+}
+
+/// Returns what writing the record would do to the stored value, or an empty string if that loses nothing.
+std::string overwrite_check::loss_of(const key_value& stored, const record& own,
+                                     const description& about) const {
+  const auto object = as_json_object(stored);
+  const auto key = quoted_key(stored.key);
+  if (own.fields == no_object)
+    return object.empty() ? "" : "would replace the record " + key + " by one value";
+  if (object.empty()) return "would overwrite " + key + ", which is no JSON object";
+  if (given_.existing == existing_records::merge) {
+    if (about.shape.find('.') == std::string::npos) return {};
+    const auto misfit = merge_json(object, about.shape, SIZE_MAX).misfit;
+    return misfit.empty() ? "" : "cannot be merged into " + key + ": " + misfit;
+  }
+  if (may_be_other_record(about))
+    return "would overwrite another record at " + key +
+           (about.key_field ? ", whose key seems to be a row number"
+                            : ", because the keys are row numbers, which begin at 1 in every file");
+  const auto lost = fields_.first_lacking(own.fields, object);
+  return lost ? "would erase the field " + in_quotes(*lost) + " of " + key + ", which the file lacks" : "";
+}
+
+/// Returns whether the file has the key.
+bool overwrite_check::compare(const key_value& stored, const description& about) {
+  const auto hashes = hashes_of(stored.key, stored.value.view());
+  const auto own =
+      std::ranges::lower_bound(records_, hashes.key, {}, [](const record& one) { return one.hashes.key; });
+  if (own == records_.end() || own->hashes.key != hashes.key) return false;
+  if (own->hashes.content == hashes.content) return true;
+  if (const auto loss = loss_of(stored, *own, about); !loss.empty() && losses_++ == 0)
+    first_loss_ = to_string(place{own->line}) + " " + loss;
+  return true;
+}
+
+/// Each page begins at a key of the file, and pages grow while they meet many of those. So the work follows
+/// the size of the file, and not that of the prefix.
+result<void> overwrite_check::compare_range(const key_ranges::range& keys, const description& about) {
+  const auto behind_file = keys_.back() + '\0';
+  range_query range{.start = keys.start,
+                    .end = keys.end.empty() ? behind_file : std::min(keys.end, behind_file),
+                    .limit = compared_page_min,
+                    .at = {}};
+  const bool are_all_listed = key_bytes_ <= listed_key_bytes_max;
+  while (range.start < range.end) {
+    range.start =
+        are_all_listed ? *std::ranges::lower_bound(keys_, range.start) : std::max(range.start, keys_.front());
+    if (range.start >= range.end) break;
+    const auto page = read_(range);
+    if (!page) return page.error();
+    const auto met =
+        std::ranges::count_if(page->items, [&](const key_value& one) { return compare(one, about); });
+    if (!page->more) break;
+    range.limit =
+        met > 1 || !are_all_listed ? std::min(2 * range.limit, compared_page_max) : compared_page_min;
+    range.start = page->items.back().key + '\0';
+  }
+  return {};
+}
+
+result<void> overwrite_check::finish(const description& about,
+                                     const std::vector<std::string>& unique_fields) {
+  if (records_.empty()) return {};
+  std::ranges::sort(records_, {}, [](const record& one) { return one.hashes.key; });
+  std::ranges::sort(keys_);
+  const auto readable = rights_.read.with_prefix(given_.prefix);
+  for (const auto& keys : readable.ranges())
+    if (auto compared = compare_range(keys, about); !compared) return compared;
+  if (losses_ == 0) return {};
+  question open{first_loss_ +
+                    (losses_ > 1 ? "; " + std::to_string(losses_) + " stored values are affected" : ""),
+                {replace_choice()}};
+  if (!about.key_field && !unique_fields.empty())
+    open.choices.insert(open.choices.begin(), {"--key-field", unique_fields.front(),
+                                               "Use " + in_quotes(unique_fields.front()) + " as the key"});
+  if (!about.key_field)
+    return ask(
+        given_, open,
+        "Nothing was changed. To keep both, name a column with --key-field or give each file a prefix of "
+        "its own; or add --replace");
+  if (given_.existing == existing_records::merge)
+    return ask(given_, open, "Nothing was changed; to overwrite whole values, use --replace instead");
+  open.choices.insert(open.choices.begin(), {"--merge", "true", "Update only the columns of the file"});
+  return ask(given_, open,
+             "Nothing was changed. Add --merge to update only the columns of the file, or --replace to "
+             "overwrite whole records");
+}
+
+} // namespace troupe::importer

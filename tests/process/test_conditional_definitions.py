@@ -21,11 +21,13 @@ def node(tmp_path_factory):
 @pytest.mark.parametrize("kind, first, second", DEFINITIONS)
 def test_a_change_with_an_outdated_tag_is_refused(node, kind, first, second):
     def change(method, body=None, **headers):
-        headers = {name.replace("_", "-"): value for name, value in dict(headers, Content_Type="application/json").items()}
+        headers = {name.replace("_", "-"): value for name, value in headers.items()}
+        headers["Content-Type"] = "application/json"
         return node.request(method, f"/v1/{kind}/x", body and json.dumps(body), headers).status
 
     def tag():
-        return '"%s"' % next(one["etag"] for one in node.request("GET", f"/v1/{kind}").json()[kind] if one["name"] == "x")
+        listed = node.request("GET", f"/v1/{kind}").json()[kind]
+        return '"%s"' % next(one["etag"] for one in listed if one["name"] == "x")
 
     assert change("PUT", first, If_Match="*") == 412
     assert [change("PUT", first, If_None_Match="*") for _ in range(2)] == [200, 412]

@@ -114,7 +114,10 @@ def asking(node, tokens):
         offset = int(number[0]) - begin
         return str(RECORDED_BEGIN + offset) if 0 <= offset < 1000 else number[0]
 
-    return lambda request: json.loads(re.sub(r"\d{13,}", as_recorded, json.dumps(send(node.http_port, request, tokens))))
+    def answer(request):
+        return json.loads(re.sub(r"\d{13,}", as_recorded, json.dumps(send(node.http_port, request, tokens))))
+
+    return answer
 
 
 @contextlib.contextmanager

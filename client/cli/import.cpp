@@ -166,7 +166,7 @@ result<importer::checked_input> check_input(const import_arguments& o, importer:
                                [&](sink shown) { return importer::check_items(from, shown, each, preview); });
   if (!checked) return bad_input(from.named(checked.error()));
   if (stored.overwrites)
-    if (const auto harmless = stored.overwrites->finish(from.about(), checked->unique_fields); !harmless)
+    if (const auto harmless = stored.overwrites->finish(from.about(), *checked); !harmless)
       return stored.failure_of(from.named(harmless.error()));
   if (sync) {
     if (const auto fit = sync->accept(from.about(), *checked); !fit)

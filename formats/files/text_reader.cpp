@@ -125,9 +125,10 @@ void text_reader::decode_chunk() {
   drop_byte_order_marks();
   count_lines();
   if (binary)
-    refusal_ = refusal_here(std::string{"binary data, or UTF-16 without a byte order mark"} +
-                            (options_.has_encoding_option ? ", which needs --encoding utf-16le; or " : "; ") +
-                            options_.binary_advice);
+    refusal_ = refusal_here(
+        std::string{"binary data, or UTF-16 without a byte order mark"} +
+        (options_.has_encoding_option ? ", which needs --encoding utf-16le, or seldom utf-16be; or " : "; ") +
+        options_.binary_advice);
   else if (!valid && decoder_.is_utf8())
     refusal_ = refusal_here(std::string{"not UTF-8, perhaps Latin-1 or Windows-1252; save it as UTF-8"} +
                             (options_.has_encoding_option ? encoding_advice : ""));

@@ -310,6 +310,8 @@ result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings,
                             const stored_column* stored) {
   std::vector<std::string> own_warnings;
   auto decided = decide_by_cells(mark, own_warnings);
+  // As numbers, 3.1 and 3.10 would become one.
+  if (!given_ && dotted_.has_versions(name_)) stored = nullptr;
   const auto kept =
       stored != nullptr ? stored->reading_instead_of(reading_, decided.has_value()) : std::nullopt;
   const auto title = "column " + in_quotes(name_);

@@ -43,6 +43,7 @@ public:
   const std::string& name() const { return name_; }
   const question& open_question() const { return question_; }
   column_type type() const { return reading_.type; }
+  bool is_text_by_option() const { return given_ == column_type::text; }
   std::uint64_t cells() const { return cells_; }
   /// Whether the numbers are versions or codes, which stay text and say nothing about other columns.
   /// `has_decimal_commas`: the delimiter or another column suggests them.
@@ -52,8 +53,10 @@ public:
   /// Whether most cells are numbers that can be read with this decimal mark only.
   bool shows_decimal_point() const { return shows(cell_kind::point_number); }
   bool shows_decimal_comma() const { return shows(cell_kind::comma_number); }
-  /// Also by a cell that cannot be a list, as 3,7 can.
-  bool surely_has_decimal_comma() const { return shows_decimal_comma() && !has_only_lists(); }
+  /// Also by a cell that can be neither a list, as 3,7 can, nor a code, as 4.123.581 can.
+  bool surely_has_decimal_comma() const {
+    return shows_decimal_comma() && lists_ + dotted_.grouped() < of(cell_kind::comma_number).count;
+  }
   /// As in $9.99.
   bool has_amounts_with_points() const { return 2 * point_amounts_ > cells_; }
   /// The currency that all cells with a value have, or else an empty view.

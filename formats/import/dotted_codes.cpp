@@ -51,9 +51,9 @@ bool dotted_codes::has_versions(std::string_view column_name) const {
 std::string_view dotted_codes::noun(std::string_view column_name, bool has_decimal_commas) const {
   if (has_versions(column_name)) return "versions";
   if (grouped_ == 0 || name_has_word(column_name, words_for_amounts)) return {};
-  // Quantities differ in length.
-  const bool are_alike =
-      grouped_ == cells_ && !grouped_differ_in_length_ && (cells_ > 1 || !has_decimal_commas);
+  // Quantities differ in length, or at least their first group is short.
+  const bool are_alike = grouped_ == cells_ && !grouped_differ_in_length_ && grouped_bytes_ % 4 == 3 &&
+                         (cells_ > 1 || !has_decimal_commas);
   return are_alike || name_has_word(column_name, words_for_codes) ? "codes" : "";
 }
 

@@ -15,16 +15,17 @@ public:
   /// Returns "versions" or "codes" for a column that has them, and an empty view for quantities.
   /// `has_decimal_commas`: the rest of the file suggests that points separate thousands.
   std::string_view noun(std::string_view column_name, bool has_decimal_commas) const;
+  bool has_versions(std::string_view column_name) const;
+  /// The number of cells with several points and no comma.
+  std::uint64_t grouped() const { return grouped_; }
 
 private:
   /// The parts of a version are below these. Prices such as 3.50 and 3.99 are not.
   static constexpr std::size_t major_end = 100;
   static constexpr std::size_t minor_end = 50;
 
-  bool has_versions(std::string_view column_name) const;
-
   std::uint64_t cells_ = 0;
-  std::uint64_t grouped_ = 0; ///< cells with several points and no comma
+  std::uint64_t grouped_ = 0;
   std::size_t grouped_bytes_ = 0;
   bool grouped_differ_in_length_ = false;
   bool has_other_fractions_ = false; ///< which no version has, such as 3.05

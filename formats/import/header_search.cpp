@@ -94,6 +94,18 @@ bool is_divided_title(const row_look& row) {
   return row.is_spaced && row.words > std::max<std::size_t>(row.filled, 2);
 }
 
+/// Whether the cells of this row begin in lower case, unlike those above and below it.
+bool has_lower_case_names(const sample_rows& rows, std::size_t at) {
+  const auto has_capital = [&](std::size_t i) {
+    return i < rows.size() && std::ranges::any_of(rows[i].texts, [](const std::string& text) {
+             return !text.empty() && absl::ascii_isupper(text.front());
+           });
+  };
+  const auto is_plain = [](const std::string& text) { return std::ranges::none_of(text, is_digit); };
+  return has_capital(at - 1) && !has_capital(at) && has_capital(at + 1) &&
+         std::ranges::all_of(rows[at].texts, is_plain);
+}
+
 /// The median of the filled cells in rows that have several; 0 if none has.
 std::size_t usually_filled(const sample_rows& rows) {
   std::vector<std::size_t> counts;
@@ -141,6 +153,10 @@ bool is_lower_header(const sample_rows& rows, std::size_t at) {
       row.has(look::number) || row.has(look::boolean) || shares_a_type(rows, at, at) ||
       has_text_like_those_below(rows, at))
     return false;
+  // A survey has the word "Response" below each question.
+  if (row.filled > 2 && row.indent() > above.indent() &&
+      std::ranges::count(row.texts, row.texts[row.indent()]) == static_cast<std::ptrdiff_t>(row.filled))
+    return true;
   std::size_t added = 0;
   for (std::size_t i = 0; i < std::min(row.cells.size(), above.cells.size()); ++i) {
     if (i > above.indent() && above[i] == look::empty && row[i] != look::empty) ++added;
@@ -162,7 +178,8 @@ const row_look* data_above(const sample_rows& rows, std::size_t header) {
     if (!has_cells(i)) continue;
     const auto& row = rows[i];
     const bool has_names = row.could_be_names() && !row.has(look::date);
-    if (continues(i + 1) && (has_names || row.cells == rows[i + 1].cells)) return &row;
+    if (continues(i + 1) && (has_names || row.cells == rows[i + 1].cells || rows[header].follows_gap))
+      return &row;
     if (row.filled < rows[header].filled) continue;
     // One word above numbers may as well be a record's, so the row above may be the header.
     if (shares_a_type(rows, i, header) || (has_names && columns_headed_by(rows, header) < 2)) return &row;
@@ -178,10 +195,16 @@ choice header_line_choice(const row_look& row) {
 /// Asks which of two rows is the header.
 error ask_for_header(const options& given, const std::string& why, const row_look& upper,
                      const row_look& lower) {
-  return ask(given, {why, {header_line_choice(lower), header_line_choice(upper)}},
-             "Add --header-line " + std::to_string(lower.line) +
-                 " to leave out the lines before that one, or " + "--header-line " +
-                 std::to_string(upper.line) + " if that is the header");
+  question open{why, {header_line_choice(lower)}};
+  auto advice = "Add --header-line " + std::to_string(lower.line) + " to leave out the lines before that one";
+  if (upper.cells.size() >= lower.extent()) {
+    open.choices.push_back(header_line_choice(upper));
+    advice += ", or --header-line " + std::to_string(upper.line) + " if that is the header";
+  } else if (upper.cells.size() == 1) {
+    open.choices.push_back({"--delimiter", "tab", "The table has a single column"});
+    advice += ", or --delimiter tab for a single column";
+  }
+  return ask(given, open, advice);
 }
 
 result<void> check_further_header(const sample_rows& rows, std::size_t header, const options& given,
@@ -198,7 +221,10 @@ result<void> check_further_header(const sample_rows& rows, std::size_t header, c
                  header_line_choice(rows[header])}};
   auto advice = "Add --header-rows " + count + " to join the rows, or --header-line " +
                 std::to_string(rows[header].line) + " if that line alone is the header";
-  if (end - header > 1) open.choices.push_back(header_line_choice(rows[header + 1]));
+  if (end - header > 1) {
+    open.choices.push_back(header_line_choice(rows[header + 1]));
+    advice += ", or --header-line " + std::to_string(rows[header + 1].line) + " if it is a title";
+  }
   return ask(given, open, advice);
 }
 
@@ -217,8 +243,8 @@ std::size_t find_header(const sample_rows& rows) {
   };
   // Comments and titles may contain the delimiter, but a header may begin with # too.
   auto below = full;
-  while (below < rows.size() &&
-         (rows[below].is_comment || is_divided_title(rows[below]) || rows[below].filled == 1))
+  while (below < rows.size() && (rows[below].is_comment || rows[below].filled == 1 ||
+                                 (is_divided_title(rows[below]) && !is_plain_header(below))))
     ++below;
   if (below > full && is_plain_header(below) && (rows[full].is_comment || !rows[below].is_spaced))
     return below;
@@ -261,7 +287,7 @@ result<void> check_header(const sample_rows& rows, std::size_t first, const opti
   if (is_single && next != nullptr && next->could_be_names() && next->filled >= header.filled) {
     const auto gaps = std::ranges::count_if(std::span{rows}.subspan(first + 1), &row_look::follows_gap);
     if ((is_divided_title(header) && !next->is_spaced && !looks_like_record(rows, first + 1) &&
-         words_in(header.texts[0]) > 2) ||
+         (words_in(header.texts[0]) > 2 || has_lower_case_names(rows, first + 1))) ||
         (!is_confirmed && next->follows_gap && gaps == 1 && first + 2 < rows.size() && header.filled > 1 &&
          !has_text_like_those_below(rows, first + 1)))
       return ask_for_header(given, header.mention() + " may be a title, or the header", header, *next);

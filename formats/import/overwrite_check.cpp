@@ -17,6 +17,10 @@ choice replace_choice() {
   return {"--replace", "true", "Replace the stored records"};
 }
 
+choice merge_choice() {
+  return {"--merge", "true", "Update only the columns of the file"};
+}
+
 } // namespace
 
 void overwrite_check::visit_sample(const record_visitor& visit) const {
@@ -74,24 +78,38 @@ void overwrite_check::list_key(const std::string& key) {
   keys_ = std::vector{*ends.first, *ends.second};
 }
 
-result<void> overwrite_check::add(const item& one, const description& about) {
-  // Dumps and directories have whole values, under keys that their user has chosen.
-  if (given_.existing == existing_records::replace || about.record_count == 0) return {};
+result<void> overwrite_check::check_comparable(const item& one, const description& about) const {
   if (given_.existing == existing_records::merge && !about.key_field)
     return refusal("a merge needs a key column, because row numbers shift; name it with --key-field");
-  if (!rights_.read.contains(one.key()))
+  if (!about.key_field && !given_.row_numbers && !given_.stored_key_fields.empty())
     return ask(given_,
-               {"the user " + rights_.user + " may not read " + quoted_key(one.key()) +
-                    ", so the import cannot tell what it would overwrite",
-                {replace_choice()}},
-               "Add --replace to write all the same");
+               {"the stored records have their keys in " + in_quotes(given_.stored_key_fields.front()) +
+                    ", which the file lacks",
+                {{"--row-numbers", "true", "Use row numbers as keys"}}},
+               "Name the column with --key-field, or add --row-numbers");
+  if (rights_.read.contains(one.key())) return {};
+  return ask(given_,
+             {"the user " + rights_.user + " may not read " + quoted_key(one.key()) +
+                  ", so the import cannot tell what it would overwrite",
+              {replace_choice()}},
+             "Add --replace to write all the same");
+}
+
+result<void> overwrite_check::add(const item& one, const description& about) {
+  // Dumps and directories have whole values, under keys that their user has chosen.
+  if (about.record_count == 0) return {};
+  if (replaces()) {
+    if (given_.vector != former_vector::refuse || !rights_.read.contains(one.key())) return {};
+  } else if (auto comparable = check_comparable(one, about); !comparable) {
+    return comparable;
+  }
   if (sample_.empty()) return {};
   const auto value = one.put()->value.view();
   if (fields_of_table_ == 0 && !about.shape.empty()) fields_of_table_ = fields_.number_of(about.shape);
   auto fields = fields_of_table_;
   if (one.object().empty())
     fields = no_object;
-  else if (about.shape.empty() && about.key_field)
+  else if ((about.shape.empty() || !about.damage.empty()) && about.key_field)
     fields = fields_.number_of(value);
   records_.push_back({hashes_of(one.key(), value), static_cast<std::uint32_t>(one.where.line), fields});
   list_key(one.key());
@@ -105,36 +123,63 @@ bool overwrite_check::may_be_other_record(const description& about) const {
          !find_name(key_fields_, *about.key_field);
 }
 
-/// Returns what writing the record would do to the stored value, or an empty string if that loses nothing.
-std::string overwrite_check::loss_of(const key_value& stored, const record& own,
-                                     const description& about) const {
-  const auto object = as_json_object(stored);
-  const auto key = quoted_key(stored.key);
-  if (own.fields == no_object)
-    return object.empty() ? "" : "would replace the record " + key + " by one value";
-  if (object.empty()) return "would overwrite " + key + ", which is no JSON object";
-  if (given_.existing == existing_records::merge) {
-    if (about.shape.find('.') == std::string::npos) return {};
-    const auto misfit = merge_json(object, about.shape, SIZE_MAX).misfit;
-    return misfit.empty() ? "" : "cannot be merged into " + key + ": " + misfit;
-  }
-  if (may_be_other_record(about))
-    return "would overwrite another record at " + key +
-           (about.key_field ? ", whose key seems to be a row number"
-                            : ", because the keys are row numbers, which begin at 1 in every file");
-  const auto lost = fields_.first_lacking(own.fields, object);
-  return lost ? "would erase the field " + in_quotes(*lost) + " of " + key + ", which the file lacks" : "";
+/// Returns the name of a point that the stored record has, and that the file's coordinates would not renew.
+std::optional<std::string> overwrite_check::stale_point(std::string_view object,
+                                                        const description& about) const {
+  if (coordinates_.empty()) return std::nullopt;
+  for (const auto& one : members_of(object))
+    if (one.value.starts_with("{\"lat\":") &&
+        std::ranges::none_of(about.columns, [&](const auto& column) { return column.first == one.name; }))
+      return one.name;
+  return std::nullopt;
 }
 
-/// Returns whether the file has the key.
-bool overwrite_check::compare(const key_value& stored, const description& about) {
+/// Returns what writing another record would do to the stored value, if that loses something.
+std::optional<overwrite_check::loss> overwrite_check::loss_of(const key_value& stored, const record& own,
+                                                              const description& about) const {
+  const auto object = as_json_object(stored);
+  const auto key = quoted_key(stored.key);
+  if (own.fields == no_object && object.empty()) return std::nullopt;
+  if (own.fields == no_object) return loss{"would replace the record " + key + " by one value"};
+  if (object.empty()) return loss{"would overwrite " + key + ", which is no JSON object"};
+  const bool merges = given_.existing == existing_records::merge;
+  if (!merges && may_be_other_record(about))
+    return loss{"would overwrite another record at " + key +
+                (about.key_field ? ", whose key seems to be a row number"
+                                 : ", because the keys are row numbers, which begin at 1 in every file")};
+  if (const auto point = stale_point(object, about))
+    return loss{"has coordinates, but would not put them into the field " + in_quotes(*point) + " of " + key,
+                choice{"--point", *point + coordinates_, "Update the place in " + in_quotes(*point)}};
+  if (merges) {
+    if (about.shape.find('.') == std::string::npos) return std::nullopt;
+    const auto misfit = merge_json(object, about.shape, SIZE_MAX).misfit;
+    return misfit.empty() ? std::nullopt
+                          : std::optional{loss{"cannot be merged into " + key + ": " + misfit}};
+  }
+  const auto lost = fields_.first_lacking(own.fields, object);
+  if (!lost) return std::nullopt;
+  return loss{"would erase the field " + in_quotes(*lost) + " of " + key + ", which the file lacks",
+              merge_choice()};
+}
+
+/// Returns whether the file has the key of this item.
+bool overwrite_check::compare(const query_result& page, std::size_t item, const description& about) {
+  const auto& stored = page.items[item];
   const auto hashes = hashes_of(stored.key, stored.value.view());
   const auto own =
       std::ranges::lower_bound(records_, hashes.key, {}, [](const record& one) { return one.hashes.key; });
   if (own == records_.end() || own->hashes.key != hashes.key) return false;
-  if (own->hashes.content == hashes.content) return true;
-  if (const auto loss = loss_of(stored, *own, about); !loss.empty() && losses_++ == 0)
-    first_loss_ = to_string(place{own->line}) + " " + loss;
+  const bool changes = own->hashes.content != hashes.content;
+  const bool has_vector =
+      item < page.vectors.size() && page.vectors[item].from_client && page.vectors[item].vectors.size() > 0;
+  if (changes && has_vector && first_vector_.empty())
+    first_vector_ = to_string(place{own->line}) + " changes " + quoted_key(stored.key);
+  if (replaces()) return true;
+  auto found = changes ? loss_of(stored, *own, about) : std::nullopt;
+  if (!found && given_.existing == existing_records::update && page.end_of(item) != nullptr)
+    found = loss{"would remove the TTL or lease of " + quoted_key(stored.key),
+                 about.key_field ? std::optional{merge_choice()} : std::nullopt};
+  if (found && losses_++ == 0) first_loss_ = {to_string(place{own->line}) + " " + found->text, found->remedy};
   return true;
 }
 
@@ -146,6 +191,8 @@ result<void> overwrite_check::compare_range(const key_ranges::range& keys, const
                     .end = keys.end.empty() ? behind_file : std::min(keys.end, behind_file),
                     .limit = compared_page_min,
                     .at = {}};
+  range.vectors = range.only_client_vectors =
+      given_.vector == former_vector::refuse && given_.existing != existing_records::merge;
   const bool are_all_listed = key_bytes_ <= listed_key_bytes_max;
   while (range.start < range.end) {
     range.start =
@@ -153,8 +200,9 @@ result<void> overwrite_check::compare_range(const key_ranges::range& keys, const
     if (range.start >= range.end) break;
     const auto page = read_(range);
     if (!page) return page.error();
-    const auto met =
-        std::ranges::count_if(page->items, [&](const key_value& one) { return compare(one, about); });
+    std::size_t met = 0;
+    for (std::size_t i = 0; i < page->items.size(); ++i)
+      met += compare(*page, i, about) ? 1 : 0;
     if (!page->more) break;
     range.limit =
         met > 1 || !are_all_listed ? std::min(2 * range.limit, compared_page_max) : compared_page_min;
@@ -163,32 +211,42 @@ result<void> overwrite_check::compare_range(const key_ranges::range& keys, const
   return {};
 }
 
-result<void> overwrite_check::finish(const description& about,
-                                     const std::vector<std::string>& unique_fields) {
+error overwrite_check::ask_about_losses(const description& about,
+                                        const std::vector<std::string>& unique_fields) const {
+  question open{first_loss_.text +
+                    (losses_ > 1 ? "; " + std::to_string(losses_) + " stored values are affected" : ""),
+                {replace_choice()}};
+  std::string advice = "To overwrite whole values, use --replace";
+  if (const auto& remedy = first_loss_.remedy) {
+    open.choices.insert(open.choices.begin(), *remedy);
+    advice = (remedy->flag == "--merge" ? "Add --merge to update only the columns of the file"
+                                        : "Add " + flag_with(remedy->flag, remedy->value)) +
+             ", or --replace to overwrite whole records";
+  } else if (!about.key_field) {
+    if (!unique_fields.empty())
+      open.choices.insert(open.choices.begin(), {"--key-field", unique_fields.front(),
+                                                 "Use " + in_quotes(unique_fields.front()) + " as the key"});
+    advice = "To keep both, name a column with --key-field or give each file a prefix of its own; or add "
+             "--replace";
+  }
+  return ask(given_, open, "Nothing was changed. " + advice);
+}
+
+result<void> overwrite_check::finish(const description& about, const checked_input& checked) {
   if (records_.empty()) return {};
+  for (const auto& one : checked.suggestions)
+    if (one.flag == "--point" && coordinates_.empty()) coordinates_ = one.value.substr(one.value.find('='));
   std::ranges::sort(records_, {}, [](const record& one) { return one.hashes.key; });
   std::ranges::sort(keys_);
   const auto readable = rights_.read.with_prefix(given_.prefix);
   for (const auto& keys : readable.ranges())
     if (auto compared = compare_range(keys, about); !compared) return compared;
-  if (losses_ == 0) return {};
-  question open{first_loss_ +
-                    (losses_ > 1 ? "; " + std::to_string(losses_) + " stored values are affected" : ""),
-                {replace_choice()}};
-  if (!about.key_field && !unique_fields.empty())
-    open.choices.insert(open.choices.begin(), {"--key-field", unique_fields.front(),
-                                               "Use " + in_quotes(unique_fields.front()) + " as the key"});
-  if (!about.key_field)
-    return ask(
-        given_, open,
-        "Nothing was changed. To keep both, name a column with --key-field or give each file a prefix of "
-        "its own; or add --replace");
-  if (given_.existing == existing_records::merge)
-    return ask(given_, open, "Nothing was changed; to overwrite whole values, use --replace instead");
-  open.choices.insert(open.choices.begin(), {"--merge", "true", "Update only the columns of the file"});
-  return ask(given_, open,
-             "Nothing was changed. Add --merge to update only the columns of the file, or --replace to "
-             "overwrite whole records");
+  if (losses_ > 0) return ask_about_losses(about, checked.unique_fields);
+  if (first_vector_.empty()) return {};
+  return ask(given_,
+             {first_vector_ + ", for which a client has stored a vector",
+              {{"--vector", "keep", "Keep the vectors"}, {"--vector", "drop", "Drop the vectors"}}},
+             "Nothing was changed. Add vector=keep or vector=drop (--keep-vector, --drop-vector)");
 }
 
 } // namespace troupe::importer

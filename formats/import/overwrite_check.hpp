@@ -3,6 +3,7 @@
 // Compares a file with the records that are stored already, so that an import continues the earlier ones, and
 // loses nothing of them that it was not told to replace.
 
+#include "formats/import/check.hpp"
 #include "formats/import/field_sets.hpp"
 #include "formats/import/stored_values.hpp"
 #include "formats/import/target.hpp"
@@ -28,9 +29,8 @@ public:
   result<void> begin();
   /// For each item while the file is checked.
   result<void> add(const item& one, const description& about);
-  /// Refuses the file if a stored value would lose what the options do not give up. In place of row
-  /// numbers it offers the `unique_fields`.
-  result<void> finish(const description& about, const std::vector<std::string>& unique_fields);
+  /// Refuses the file if a stored value would lose what the options do not give up.
+  result<void> finish(const description& about, const checked_input& checked);
 
 private:
   struct record {
@@ -39,14 +39,22 @@ private:
     std::uint32_t fields = 0; ///< This is its number in fields_; `no_object` for another value.
   };
   static constexpr std::uint32_t no_object = UINT32_MAX;
+  struct loss {
+    std::string text;
+    std::optional<choice> remedy = {}; ///< other than replacing
+  };
 
+  bool replaces() const { return given_.existing == existing_records::replace; }
+  result<void> check_comparable(const item& one, const description& about) const;
   void visit_sample(const record_visitor& visit) const;
   void find_key_fields();
   void list_key(const std::string& key);
   result<void> compare_range(const key_ranges::range& keys, const description& about);
-  bool compare(const key_value& stored, const description& about);
+  bool compare(const query_result& page, std::size_t item, const description& about);
   bool may_be_other_record(const description& about) const;
-  std::string loss_of(const key_value& stored, const record& own, const description& about) const;
+  std::optional<std::string> stale_point(std::string_view object, const description& about) const;
+  std::optional<loss> loss_of(const key_value& stored, const record& own, const description& about) const;
+  error ask_about_losses(const description& about, const std::vector<std::string>& unique_fields) const;
 
   range_reader read_;
   user_rights rights_;
@@ -60,7 +68,9 @@ private:
   field_sets fields_;
   std::uint32_t fields_of_table_ = 0;
   std::uint64_t losses_ = 0;
-  std::string first_loss_;
+  loss first_loss_;
+  std::string first_vector_; ///< says which record is the first that would lose a client's vector
+  std::string coordinates_;  ///< "=LAT,LNG" for two columns of the file that no option makes a point of
 };
 
 } // namespace troupe::importer

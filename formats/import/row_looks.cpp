@@ -20,7 +20,8 @@ look look_of(std::string_view cell) {
   if (is_number(kind) || kind == cell_kind::code || kind == cell_kind::amount) return look::number;
   if (is_date(kind)) return look::date;
   if (kind == cell_kind::missing) return look::missing;
-  if (cell.find_first_not_of("?.-") == std::string_view::npos ||
+  // "No" may be a name, a country or a boolean, so it says nothing.
+  if (kind == cell_kind::no || cell.find_first_not_of("?.-") == std::string_view::npos ||
       std::ranges::any_of(placeholders, [cell](std::string_view word) { return same_name(cell, word); }))
     return look::placeholder;
   return kind == cell_kind::boolean ? look::boolean : look::word;

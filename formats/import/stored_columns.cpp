@@ -192,7 +192,9 @@ std::optional<cell_reading> stored_column::reading_instead_of(const cell_reading
   std::size_t most = 0;
   for (const auto& one : candidates(own, decided)) {
     const auto count = reproduced_by(one);
-    if (fitting(one) == 0 || (best && count <= most)) continue;
+    // Only a stored value can show that 007 or $5 was meant as a number.
+    const bool may_lose = one.is_forced && !own.is_forced && stored_as(one.type) == column_type::number;
+    if (fitting(one) == 0 || (may_lose && count == 0) || (best && count <= most)) continue;
     best = one;
     most = count;
   }

@@ -101,6 +101,7 @@ void add_sync(net::json_writer& out, const sync_counts& counts, bool dry_run) {
     out.add("created", counts.created).add("updated", counts.updated).add("unchanged", counts.unchanged);
     out.add("deleted", counts.deleted).add("kept", counts.kept);
     if (!dry_run) return;
+    out.add("revision", counts.begun.value);
     out.member("first_deleted").array([&] {
       for (const auto& key : counts.first_deleted)
         out.add(net::json_bytes{key});

@@ -46,7 +46,7 @@ result<void> prefix_sync::begin() {
   const auto page = store_.scan(
       {.start = given_.prefix, .end = prefix_end(given_.prefix), .limit = 1, .keys_only = true, .at = {}});
   if (!page) return page.error();
-  begun_ = page->revision;
+  counts_.begun = page->revision;
   return {};
 }
 
@@ -80,7 +80,7 @@ result<void> prefix_sync::accept(const description& about, const checked_input& 
 }
 
 void prefix_sync::repeat_from(revision_t first) {
-  begun_ = std::min(begun_, first);
+  counts_.begun = std::min(counts_.begun, first);
   repeats_ = true;
 }
 
@@ -95,7 +95,7 @@ result<void> prefix_sync::each_page(range_query range, const page_visitor& use) 
 
 void prefix_sync::compare_with(const key_value& stored, bool expires, std::string_view key_field) {
   const auto hashes = record_of(stored.key, stored.value.view());
-  const bool is_newer = stored.mod_revision > begun_;
+  const bool is_newer = stored.mod_revision > counts_.begun;
   auto* in_file = find_key(hashes);
   auto* same = stored.type == media_type::json && !expires ? find_equal(hashes) : nullptr;
   const auto object = same != nullptr ? stored.value.view() : as_json_object(stored);
@@ -142,7 +142,7 @@ result<std::string> prefix_sync::emptied_collection() {
     const auto read = each_page(all_with_prefix(prefix, true), [&](const query_result& page) -> result<void> {
       for (const auto& stored : page.items) {
         is_in_file = is_in_file || find_key(record_of(stored.key, {})) != nullptr;
-        has_old_keys = has_old_keys || stored.mod_revision <= begun_;
+        has_old_keys = has_old_keys || stored.mod_revision <= counts_.begun;
       }
       return {};
     });
@@ -222,7 +222,7 @@ result<void> prefix_sync::delete_absent() {
     transaction deletions;
     std::size_t bytes = 0;
     for (const auto& stored : page.items) {
-      if (stored.mod_revision > begun_ || find_key(record_of(stored.key, {})) != nullptr) continue;
+      if (stored.mod_revision > counts_.begun || find_key(record_of(stored.key, {})) != nullptr) continue;
       const compare untouched{
           stored.key, compare_target::mod_revision, compare_op::equal, {}, stored.mod_revision.value};
       deletions.success.emplace_back(transaction{{untouched}, {delete_operation{stored.key}}, {}});

@@ -29,6 +29,7 @@ struct sync_counts {
   std::uint64_t deleted = 0;
   std::uint64_t kept = 0; ///< keys that are left alone because they were written or removed meanwhile
   std::vector<std::string> first_deleted; ///< as planned
+  revision_t begun;                       ///< Keys that were written later are not deleted.
 };
 
 /// Call the functions in their order, and none after an error; a dry run ends after plan(). It keeps 24 bytes
@@ -50,7 +51,8 @@ public:
   void add(const item& one, const description& about);
   /// Refuses a file that no prefix should be made equal to.
   result<void> accept(const description& about, const checked_input& checked);
-  /// Only for a repetition of a sync that began at this revision: later writes are not overwritten either.
+  /// For a sync whose earlier attempt or dry run began at this revision: later writes are not overwritten
+  /// either.
   void repeat_from(revision_t first);
   /// Compares the records with the stored ones, and refuses to delete or to empty too many.
   result<void> plan(const description& about);
@@ -88,7 +90,6 @@ private:
   sync_store store_;
   const options& given_;
   std::optional<std::uint64_t> max_deletes_;
-  revision_t begun_;
   bool repeats_ = false;
   std::deque<record> records_; ///< sorted by accept()
   record last_;                ///< in the file

@@ -26,6 +26,7 @@ table_end::table_end(const table_layout& layout, const std::vector<column>& colu
     --extent_;
   while (indent_ < extent_ && layout.names[indent_].empty())
     ++indent_;
+  keeps_doubtful_ = indent_ < columns.size() && columns[indent_].is_text_by_option();
 }
 
 /// A record may have only its first cell too, so a note needs a mark, or has to be a sentence.
@@ -42,8 +43,10 @@ bool table_end::is_note(const csv_rows& row) const {
   const bool has_word =
       begins_with_word_for_note(text) && (is_apart || text.find(':') != std::string_view::npos);
   const bool is_divided = seen.is_spaced && !layout_.is_spaced;
-  if (seen.filled > 1 && !is_divided) return seen.is_label && (has_word || notes_line_ != 0);
+  if (seen.filled > 1 && !is_divided)
+    return seen.is_label && (is_apart || extent_ - indent_ > 2) && (has_word || notes_line_ != 0);
   if (has_word || notes_line_ != 0) return !has_marked_record_ || is_apart;
+  if (keeps_doubtful_) return false;
   const bool is_short = row.size() < extent_;
   const bool has_sign =
       std::ranges::any_of(signs_of_notes, [text](auto sign) { return text.starts_with(sign); });
@@ -51,7 +54,7 @@ bool table_end::is_note(const csv_rows& row) const {
   if (is_apart && seen.filled == 1 && columns_[seen.indent()].has_mostly_values()) return true;
   const bool is_long = words_in(text) > words_max_;
   const bool is_sentence = trimmed(row[seen.extent() - 1]).ends_with('.') || (is_short && seen.filled == 1);
-  return seen.words > 2 && (is_apart ? is_long || is_sentence : is_long && is_sentence);
+  return seen.words > 2 && is_sentence && (is_apart || is_long);
 }
 
 /// One word in a column of numbers is rather a record's, such as "free" for a price.

@@ -30,9 +30,10 @@ private:
 
   const table_layout& layout_;
   const std::vector<column>& columns_;
-  std::size_t indent_ = 0;    ///< The columns before it have no names.
-  std::size_t extent_ = 0;    ///< The columns from it on have none.
-  std::size_t words_max_ = 0; ///< in the first cell of a record
+  std::size_t indent_ = 0;      ///< The columns before it have no names.
+  std::size_t extent_ = 0;      ///< The columns from it on have none.
+  std::size_t words_max_ = 0;   ///< in the first cell of a record
+  bool keeps_doubtful_ = false; ///< Only a word such as "Source" begins the notes.
   bool has_record_ = false;
   bool has_marked_record_ = false; ///< A row that began like a note was followed by records.
   bool is_after_gap_ = false;      ///< Only titles have come since an empty row.

@@ -119,12 +119,15 @@ result<void> table_rows::check_quotes(const std::vector<column>& columns) const 
 
 error table_rows::ask_for_table(const row_look& second) const {
   const auto line = std::to_string(layout_.first_line);
-  return ask(given_,
-             {second.mention() + " seems to be the header of a second table, and a file can have only one",
-              {{"--header-line", std::to_string(second.line), "Import only the second table"},
-               {"--header-line", line, "All rows below line " + line + " are records"}}},
-             "Save each in a file of its own, or add --header-line " + std::to_string(second.line) +
-                 " for the second; with --header-line " + line + " all rows are records of the first");
+  question open{second.mention() + " seems to be the header of a second table, and a file can have only one",
+                {{"--header-line", std::to_string(second.line), "Import only the second table"}}};
+  auto advice = "Save each in a file of its own, or add --header-line " + std::to_string(second.line) +
+                " for the second";
+  if (second.extent() <= layout_.names.size()) {
+    open.choices.push_back({"--header-line", line, "All rows below line " + line + " are records"});
+    advice += "; with --header-line " + line + " all rows are records of the first";
+  }
+  return ask(given_, open, advice);
 }
 
 result<void> table_rows::survey_once(const std::vector<column>& columns,
@@ -203,7 +206,8 @@ void table_rows::report(description& about) const {
         to_string(place{odd_.totals_line}) +
         " looks like a row of totals, and is stored as a record; remove it if it is none");
   if (notes_line_ != 0)
-    about.warnings.push_back("the notes from " + to_string(place{notes_line_}) + " on are left out");
+    about.warnings.push_back("the notes from " + to_string(place{notes_line_}) +
+                             " on are left out; if they are records, give the first column the type text");
 }
 
 } // namespace troupe::importer

@@ -34,6 +34,16 @@ void add_token_status(json_writer& out, const token_status& token) {
   out.add("created", utc_text(token.created_s)).add("expires", utc_text(token.expires_s));
 }
 
+void add_tags(json_writer& out, const access_listing& listing, access_view view) {
+  if (view == access_view::roles) {
+    for (const auto& role : listing.roles)
+      out.add(role.name, std::to_string(tag_of(role)));
+    return;
+  }
+  for (const auto& user : listing.users)
+    if (user.tag != tag_of_absent) out.add(user.name, std::to_string(user.tag));
+}
+
 } // namespace
 
 std::string access_document(const access_listing& listing, access_view view) {
@@ -44,13 +54,12 @@ std::string access_document(const access_listing& listing, access_view view) {
     if (view == access_view::users)
       out.objects("users", listing.users, [&](const user_status& user) {
         out.add("name", user.name).add("roles", user.roles).add("has_password", user.has_password);
-        if (user.tag != tag_of_absent) out.add("etag", std::to_string(user.tag));
       });
     if (own || view == access_view::roles)
-      out.objects("roles", listing.roles, [&](auto& one) {
-        add_role(out, one);
-        if (!own) out.add("etag", std::to_string(tag_of(one)));
-      });
+      out.objects("roles", listing.roles, [&](auto& one) { add_role(out, one); });
+    // Apart from the definitions, which programs write back as they have read them.
+    if (view == access_view::users || view == access_view::roles)
+      out.member("etags").object([&] { add_tags(out, listing, view); });
     if (own || view == access_view::tokens)
       out.objects("tokens", listing.tokens, [&](auto& one) { add_token_status(out, one); });
   });

@@ -105,6 +105,11 @@ parsed<void> read_sync_parameters(const http_target& target, import_call& call) 
     return problem(problems::bad_parameter, "sync cannot be combined with row_numbers");
   if (call.sync && call.reading.prefix.empty() && call.collection.empty())
     return problem(problems::bad_parameter, "sync needs a prefix that is not empty, or a collection");
+  if (const auto until = target.parameter("until_revision")) {
+    call.until_revision = revision_t{parse_u64(*until).value_or(0)};
+    if (!call.sync || call.until_revision->value == 0)
+      return problem(problems::bad_parameter, "until_revision must be a revision, and needs sync=true");
+  }
   const auto most = target.parameter("max_deletes");
   if (!most) return {};
   call.max_deletes = parse_u64(*most);
@@ -131,10 +136,11 @@ parsed<void> read_overwrite_parameters(const http_target& target, import_call& c
 parsed<void> read_import_parameters(const http_target& target, import_call& call) {
   auto once = target;
   std::erase_if(once.parameters, [](const auto& one) { return one.first == "type" || one.first == "point"; });
-  if (auto valid = check_parameters(once, {"prefix",    "collection",  "dry_run",   "format",      "encoding",
-                                           "key_field", "row_numbers", "delimiter", "header_line", "columns",
-                                           "records",   "sheet",       "extension", "header_rows", "member",
-                                           "sync",      "max_deletes", "vector",    "replace",     "merge"});
+  if (auto valid = check_parameters(
+          once,
+          {"prefix",    "collection",  "dry_run",     "format",  "encoding", "key_field", "row_numbers",
+           "delimiter", "header_line", "columns",     "records", "sheet",    "extension", "header_rows",
+           "member",    "sync",        "max_deletes", "vector",  "replace",  "merge",     "until_revision"});
       !valid)
     return valid;
   auto dry_run = read_flag(target, "dry_run");

@@ -20,7 +20,8 @@ struct import_call {
   /// The most keys that a sync may delete; none: half of the stored ones. importer::prefix_sync has further
   /// safeguards.
   std::optional<std::uint64_t> max_deletes;
-  http_request http; ///< its body is the file
+  std::optional<revision_t> until_revision; ///< A sync leaves the keys alone that were written later.
+  http_request http;                        ///< its body is the file
   http_target target;
 };
 

@@ -173,8 +173,7 @@ private:
       if (const auto fits = import_writer::encode(std::move(trial), options_); !fits)
         return error{fits.error().code, to_string(item.where) + ": " + fits.error().detail};
     }
-    if (auto harmless = overwrites_->finish(from.about(), checked->unique_fields); !harmless)
-      return harmless.error();
+    if (auto harmless = overwrites_->finish(from.about(), *checked); !harmless) return harmless.error();
     return checked;
   }
 
@@ -195,6 +194,7 @@ private:
   parsed<void> plan_sync(const importer::source& from, const importer::checked_input& checked,
                          import_writer& writer) {
     if (const auto fit = sync_->accept(from.about(), checked); !fit) return refused(from.named(fit.error()));
+    if (call_.until_revision) sync_->repeat_from(*call_.until_revision);
     if (!call_.dry_run) {
       auto earlier = writer.spend_stamp(permit_.prefix);
       if (!earlier) return std::move(earlier).response();

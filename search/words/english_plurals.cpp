@@ -33,7 +33,7 @@ bool is_plural_with_s(std::string_view word, const word_list& words) {
   if (!singular.ends_with('u')) return false;
   // Abbreviations such as APUs are in no list of words.
   const bool like_abbreviation = word.size() == 4 && !has_vowel(word.substr(1, 1)) && !words.contains(word);
-  return like_abbreviation || (word.size() > 4 && words.contains(singular));
+  return like_abbreviation || words.contains(singular);
 }
 
 } // namespace

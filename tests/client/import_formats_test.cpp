@@ -189,6 +189,10 @@ TEST(import_types, codes_say_nothing_about_the_decimal_mark_of_quantities) {
   EXPECT_THAT(read_text("article;kg\n704.123.580;1.250\n").refusal, HasSubstr("--type kg=number"));
   EXPECT_THAT(read_text("article;kg;price\n704.123.580;1.250;12,50\n").records,
               ElementsAre(R"(1 {"article":"704.123.580","kg":1250,"price":12.50})"));
+  EXPECT_THAT(read_text("kg,art\n1.250,704.123.580\n2.500,4.123.581\n").refusal,
+              HasSubstr("--type kg=number"));
+  EXPECT_THAT(read_text("pop;a\n1.234.567;x\n2.345.678;y\n").records,
+              testing::Contains(HasSubstr(":1234567,")));
   EXPECT_THAT(read_text("version,n\n3.10,\"1,250\"\n").refusal, HasSubstr("--type n=number"));
 }
 

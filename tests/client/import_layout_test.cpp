@@ -39,6 +39,7 @@ TEST(import_layout, a_second_table_above_or_below_stops_the_import) {
   expect_refusals({{"land,sum\nNO,5\n\n" + wide, "--header-line 4"},
                    {"name,city\nAda,Paris\n\n" + wide, "--header-line 4"},
                    {"name,size,w\nAda,small,x\n\nBob,large,y\nCy,5,z\n", "--header-line 1"},
+                   {"Account,12345\nOwner,Ann\n\n" + wide, "--header-line 4"},
                    {"1,aa\n\nid,v\n2,bb\n", "--header-line 3"},
                    {wide + "\nland,sum\nNO,5\n", "--header-line 6"},
                    {wide + "\nTotals\nland,sum,n,m\nNO,5,6,7\n", "--header-line 7"}});
@@ -54,8 +55,11 @@ TEST(import_layout, notes_below_a_table_are_no_records) {
     EXPECT_THAT(read.records, SizeIs(2)) << notes << read.refusal;
     EXPECT_THAT(read.warnings, HasSubstr("the notes from line"));
   }
-  for (const auto* record : {"Bergen,\n", "\nBergen,\n", "Rio de Janeiro,\n", "* Bergen,2250\n", "Notes,\n"})
+  for (const auto* record : {"Bergen,\n", "\nBergen,\n", "Rio de Janeiro,\n", "* Bergen,2250\n", "Notes,\n",
+                             ",\nSanta Cruz de la Sierra,\n", "Note: ,call back\n"})
     EXPECT_THAT(read_csv(table + record).records, SizeIs(3)) << record;
+  EXPECT_THAT(read_csv(table + "\nSt. Anton a. A.,\n", {.types = {{"town", column_type::text}}}).records,
+              SizeIs(3));
   EXPECT_THAT(read_csv(table + "\nSource: SSB\nRome,800\n").records, SizeIs(4));
 }
 
@@ -77,7 +81,9 @@ TEST(import_layout, a_row_that_may_be_a_title_a_header_or_a_record_stops_the_imp
                    {"day,heat,rain\n,°C,mm\n2024-03-19,5,6\n", "--header-rows 2"},
                    {",Details,\nid,name,n\n1,a,5\n", "--header-rows 2"},
                    {"People in Oslo, Norway\nname,job\nAda,cook\n", "--header-line 2"},
-                   {"name\nSmith, Ada\nJones, Bob\nMiller, Cy\n", "--header-line 1"},
+                   {"name\nSmith, Ada\nJones, Bob\nMiller, Cy\n", "--delimiter tab"},
+                   {"Staff list, March\nname,city\nAnn,Oslo\nBob,Rome\n", "--header-line 2"},
+                   {"id,Tea?,Milk?,Age\n,Response,Response,Response\n7,often,never,old\n", "--header-rows 2"},
                    {"Sales report,Q1,draft\n\nname,city,land\nAda,Paris,France\n", "--header-line 3"}});
   EXPECT_THAT(read_csv("col1,col2\nval1,val2\n").records, SizeIs(1));
   EXPECT_THAT(read_csv("sku,price\nA-1,ask\nA-2,5\n").records, SizeIs(2));

@@ -25,7 +25,10 @@ protected:
     for (auto at = keys_.lower_bound(range.start); at != keys_.end() && at->first < range.end && !page.more;
          ++at) {
       page.more = page.items.size() == range.limit;
-      if (!page.more) page.items.push_back(at->second);
+      if (page.more) break;
+      if (at->first == with_ttl_) page.ends.push_back({static_cast<std::uint32_t>(page.items.size()), 5, {}});
+      if (range.vectors) page.vectors.push_back({blob{at->first == with_vector_ ? "v" : ""}, false, true});
+      page.items.push_back(at->second);
     }
     read_items_ += page.items.size();
     return page;
@@ -43,7 +46,8 @@ protected:
     if (!read.refusal.empty()) return read.refusal;
     for (const auto& one : read.checked.first_items)
       if (const auto added = check.add(one, read.about); !added) return added.error().detail;
-    if (const auto harmless = check.finish(read.about, {}); !harmless) return harmless.error().detail;
+    if (const auto harmless = check.finish(read.about, read.checked); !harmless)
+      return harmless.error().detail;
     for (const auto& one : read.checked.first_items)
       put(one.key(), std::string{one.put()->value.view()}, one.put()->type);
     return "";
@@ -53,6 +57,8 @@ protected:
   const options merge_{.existing = existing_records::merge};
   user_rights rights_;
   std::map<std::string, key_value> keys_;
+  std::string with_ttl_;
+  std::string with_vector_;
   std::size_t read_items_ = 0;
 };
 
@@ -95,8 +101,29 @@ TEST_F(import_overwrites, a_later_file_gets_the_key_column_and_the_types_of_the_
       import("sku,zip,tags,price\nA-1,01067,red;blue,$5.50\n",
              {.key_field = "sku", .types = {{"tags", column_type::list}, {"price", column_type::number}}}),
       "");
-  ASSERT_EQ(import("sku,zip,tags,price\nA-2,80331,green;red,$7\n"), "");
+  ASSERT_EQ(import("sku,zip,tags,price\nA-2,80331,green;red,7\n"), "");
   EXPECT_EQ(at("p/A-2"), R"({"sku":"A-2","zip":"80331","tags":["green","red"],"price":7})");
+  EXPECT_THAT(import("code,zip\nA-2,1\n"), AllOf(HasSubstr("keys in \"sku\""), HasSubstr("--key-field")));
+}
+
+TEST_F(import_overwrites, stored_numbers_do_not_change_the_codes_amounts_and_versions_of_a_later_file) {
+  ASSERT_EQ(import("id,zip,fee,v\na,10115,5,3.9\n"), "");
+  ASSERT_EQ(import("id,zip,fee,v\nb,01067,¥500,3.1\nc,+1555,¥7,3.10\n"), "");
+  EXPECT_EQ(at("p/b"), R"({"id":"b","zip":"01067","fee":"¥500","v":"3.1"})");
+}
+
+TEST_F(import_overwrites, ttls_vectors_and_places_are_lost_only_on_request) {
+  ASSERT_EQ(import("id,lat,lng\na,52,13\n", {.points = {{"spot", "lat", "lng"}}}), "");
+  EXPECT_THAT(import("id,lat,lng\na,48,11\n", merge_), HasSubstr("--point spot=lat,lng"));
+  ASSERT_EQ(import("id,v,w\nb,1,x\nc,1,y\n"), "");
+  EXPECT_THAT(import("id,v,w\nb,1\n"), HasSubstr("would erase the field \"w\""));
+  with_ttl_ = "p/b";
+  EXPECT_THAT(import("id,v,w\nb,1,x\n"), AllOf(HasSubstr("TTL"), HasSubstr("--merge")));
+  with_vector_ = "p/c";
+  EXPECT_EQ(import("id,v,w\nc,1,y\n"), "");
+  for (const auto& given : {options{}, replace_})
+    EXPECT_THAT(import("id,v,w\nc,2,y\n", given), HasSubstr("--keep-vector"));
+  EXPECT_EQ(import("id,v,w\nc,2,y\n", {.vector = former_vector::keep}), "");
 }
 
 TEST_F(import_overwrites, a_small_file_reads_little_of_a_large_prefix) {

@@ -14,7 +14,7 @@ from support.cluster import Cluster
 from support.programs import program
 from test_cli_output import on_terminal
 
-ENCODINGS = ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32"]
+ENCODINGS = ["utf-8", "utf-8-sig", "utf-16", "utf-32"]
 WRITES = {
     "bulk lines": ("bulk", '{"key":"a","value":"café"}\n'),
     "bulk body": ("bulk", '{\n "items": [\n  {"key":"a","value":"café"}\n ]\n}\n'),

@@ -101,14 +101,16 @@ def test_a_dry_run_needs_no_cluster():
     table = b"Films\n\nname;seen\nUp;03/04/2024\n"
     assert "--type seen=date-dmy" in nobody.refused("import", "--dry-run", stdin=table, code=INVALID)
     arguments = ("import", "--dry-run", "--type", "seen=date-dmy", "-")
-    assert nobody.ok(*arguments, stdin=table).decode().splitlines() == [
+    code, out, said = nobody(*arguments, stdin=table)
+    assert code == 0 and "not compared with stored records" in said
+    assert out.decode().splitlines() == [
         'format   csv, UTF-8, delimiter ";", header in line 3',
         "key      row number",
         "columns  name (text), seen (date-dmy)",
         '1\t{"name":"Up","seen":"2024-04-03"}',
         "1 items checked; nothing was written",
     ]
-    assert json.loads(nobody.ok("--output", "json", *arguments, stdin=table)) == {
+    assert json.loads(nobody("--output", "json", *arguments, stdin=table)[1]) == {
         "written": 0, "items": 1, "format": "csv", "encoding": "UTF-8", "delimiter": ";", "header_line": 3,
         "key": "row number", "columns": {"name": "text", "seen": "date-dmy"},
         "first": [{"key": "1", "value": {"name": "Up", "seen": "2024-04-03"}}],

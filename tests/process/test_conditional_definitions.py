@@ -26,8 +26,8 @@ def test_a_change_with_an_outdated_tag_is_refused(node, kind, first, second):
         return node.request(method, f"/v1/{kind}/x", body and json.dumps(body), headers).status
 
     def tag():
-        listed = node.request("GET", f"/v1/{kind}").json()[kind]
-        return '"%s"' % next(one["etag"] for one in listed if one["name"] == "x")
+        listed = node.request("GET", f"/v1/{kind}").json()
+        return '"%s"' % (listed[kind][0]["etag"] if kind == "collections" else listed["etags"]["x"])
 
     assert change("PUT", first, If_Match="*") == 412
     assert [change("PUT", first, If_None_Match="*") for _ in range(2)] == [200, 412]

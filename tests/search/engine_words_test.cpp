@@ -55,6 +55,7 @@ TEST_F(engine_words, plurals_of_abbreviations_and_of_words_in_u_and_s_find_their
                                   {"CPU", "cpus"},
                                   {"APU", "APUs"},
                                   {"menu", "menus"},
+                                  {"emu", "emus"},
                                   {"lens", "lenses"},
                                   {"bus", "buses"},
                                   {"canvas", "canvases"}})

@@ -36,8 +36,12 @@ interface Props extends Everything {
 async function loadEverything(signal: AbortSignal): Promise<Everything> {
   const identity = await ask<Identity>(actions.whoami(), { signal });
   if (!may(identity, "users")) return { identity, users: null, roles: identity.roles, tokens: identity.tokens };
-  const list = async <T,>(what: "users" | "roles" | "tokens") =>
-    (await ask<Record<typeof what, T[]>>(actions.list(what), { signal }))[what];
+  const list = async <T extends { name: string }>(what: "users" | "roles" | "tokens"): Promise<T[]> => {
+    type Listed = Record<typeof what, T[]> & { etags?: Record<string, string> };
+    const listed = await ask<Listed>(actions.list(what), { signal });
+    const tags = new Map(Object.entries(listed.etags ?? {}));
+    return listed[what].map((one) => ({ ...one, etag: tags.get(one.name) }));
+  };
   const [users, roles, tokens] = await Promise.all([list<User>("users"), list<Role>("roles"), list<Token>("tokens")]);
   return { identity, users, roles, tokens };
 }

@@ -126,8 +126,9 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
     task.run(async () => {
       if (proposal && found.collection) await extendCollection(found.collection, proposal, fieldChanges);
       else if (proposal) await createCollection(name.trim(), proposal, fieldChanges);
-      // A sync must not delete more than its preview said.
+      // A sync must touch only what its preview has seen.
       const confirmed = sync ? withChoice(parameters, ["max_deletes", String(sync.deleted)]) : parameters;
+      if (sync?.revision) confirmed.push(["until_revision", String(sync.revision)]);
       const done = await upload(file, confirmed, true);
       toast(`${reportOf(done)} ${done.warnings.find((one) => !found?.warnings.includes(one)) ?? ""}`);
       if (!isShown.current) return;

@@ -39,6 +39,8 @@ export interface Suggestion {
 }
 
 export interface Synced {
+  /** Of a dry run. */
+  revision?: number;
   created: number;
   updated: number;
   unchanged: number;

@@ -71,7 +71,7 @@ export async function formsOverwriteNoUnseenChange(visit) {
     const theirs = await read(kind);
     await button(dialog(page), "Save").click();
     await sees(dialog(page), "Someone else changed this");
-    assert.equal((await read(kind)).etag, theirs.etag);
+    assert.deepEqual(await read(kind), theirs);
   }
   const page = await visit.open("n1", "access");
   await button(page, "Edit role x").click();

@@ -47,6 +47,20 @@ export async function rowNumbersOverwriteOnlyOnRequest(visit) {
   assert.deepEqual((await visit.get("sales/1")).json(), { day: "fri", sum: 5 });
 }
 
+export async function aSyncLeavesLaterChangesAlone(visit) {
+  await visit.request("POST", "/v1/import?collection=towns", "id,n\na,1\nb,1\nc,1\n");
+  const page = await visit.open("n1", "import");
+  await chooseFile(page, "towns.csv", "id,n\na,1\nb,1\n");
+  await tick(page, "Sync").check();
+  await sees(page, "This deletes 1 key");
+  await visit.request("DELETE", "/v1/kv/towns/c");
+  for (const id of ["a", "d"]) await visit.put(`towns/${id}`, { id, n: 2 });
+  const theirs = await stored(visit);
+  await button(page, "Import, and delete 1 key").click();
+  await sees(page, "3 results");
+  assert.deepEqual(await stored(visit), theirs);
+}
+
 export async function anEncodingIsChosenByItsPreview(visit) {
   const page = await visit.open("n1", "import");
   await chooseFile(page, "towns.csv", Buffer.from("id,town\n1,Plze\xf2\n", "latin1"));

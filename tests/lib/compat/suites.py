@@ -74,6 +74,12 @@ SUITES = (
 
 # Tests of the release that a deliberate break makes fail: (suite, test) -> words of the break's entry in CHANGELOG.md.
 CORRECTED = {
+    **{("scripts", f"test_cli_files.py::test_{name}"): "any text in UTF-16 without a byte order mark" for name in (
+        *(f"input_files_write_the_same_values_in_every_encoding[{case}]"
+          for case in ("bulk lines", "bulk body", "bulk array", "bulk item", "txn")),
+        "a_password_file_gives_the_same_password_in_every_encoding[utf-16-be]",
+        "a_token_is_read_from_any_file_and_from_the_variable")},
+    ("scripts", "test_cli_import.py::test_a_dry_run_needs_no_cluster"): "It says so if no cluster answers",
     **{(suite, "test_cli_help.py::test_the_examples_run_against_a_node"): "the setting `model_file`"
        for suite in ("cli", "scripts")},
     **{("scripts", test): "The refusal of invalid JSON shows the text" for test in (

@@ -148,7 +148,7 @@ std::vector<marked_word> find_marks(std::string_view text, const std::vector<tok
     const auto& w = words[i];
     if (marks[i]) {
       // The denominator of ½ has no bytes, and shares the mark of the numerator.
-      const auto begin = w.begin == w.end ? words[i - 1].begin : w.begin;
+      const auto begin = w.begin == w.end && i > 0 ? words[i - 1].begin : w.begin;
       if (out.empty() || out.back().end <= begin) out.push_back({begin, w.end, *marks[i]});
       continue;
     }

@@ -31,7 +31,8 @@ bool is_plural_with_s(std::string_view word, const word_list& words) {
   if (word.size() == 3) return !has_vowel(singular);
   if (!has_vowel(word.substr(0, word.size() - 2))) return true;
   if (!singular.ends_with('u')) return false;
-  // Abbreviations such as APUs are in no list of words.
+  // The list has no words of three letters, and no abbreviations such as APUs.
+  if (singular == "emu" || singular == "gnu") return true;
   const bool like_abbreviation = word.size() == 4 && !has_vowel(word.substr(1, 1)) && !words.contains(word);
   return like_abbreviation || words.contains(singular);
 }

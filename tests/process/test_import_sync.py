@@ -67,7 +67,8 @@ def test_a_sync_writes_only_the_difference(node, load):
     with pytest.raises(Refused, match="max.deletes.1300"):
         load(file, prefix="p/", sync=True)
     planned = load(file, prefix="p/", sync=True, max_deletes=1_300, dry_run=True)["sync"]
-    assert (planned.pop("first_deleted")[0], planned, revision(node)) == ("p/1200", counts, before)
+    assert (planned.pop("first_deleted")[0], planned.pop("revision"), planned) == ("p/1200", before, counts)
+    assert revision(node) == before
     assert load(file, prefix="p/", sync=True, max_deletes=1_300)["sync"] == counts
     assert node.request("GET", "/v1/kv?count=true").json()["count"] == 1_201
     assert node.request("GET", "/v1/kv/p/0").headers["ETag"] == untouched
@@ -177,5 +178,5 @@ def test_a_sync_that_would_drop_a_client_vector_is_refused(cluster, load):
     manage(cluster, "POST /v1/bulk", {"items": [{"key": "own/1", "value": {"id": 1, "v": "y"}, "vector": [1, 0]},
                                                 {"key": "own/2", "value": {"id": 2, "v": "y"}}]})
     token = new_user(cluster, read=["own/"], write=["own/"])["token"]
-    with pytest.raises(Refused, match="vector=keep.*own/1"):
+    with pytest.raises(Refused, match="own/1.*vector=keep"):
         load(table(range(3)), token, collection="own", sync=True)

@@ -215,7 +215,8 @@ def test_a_put_does_not_lose_the_vector_of_a_client(node, photo):
 
 def test_an_import_does_not_lose_the_vector_of_a_client(node, cli, photo):
     table, headers = b"id,name\n1,Lamp\n", {"Content-Type": "text/csv"}
-    assert node.request("POST", "/v1/import?collection=photos", table, headers).status == 409
+    refused = node.request("POST", "/v1/import?collection=photos", table, headers)
+    assert refused.status == 400 and "vector=keep or vector=drop" in refused.json()["detail"]
     assert node.request("POST", "/v1/import?collection=photos&vector=keep", table, headers).status == 200
     assert photo() == [1, 2]
     cli.ok("import", "--collection=photos", "--format=csv", "--drop-vector", stdin=b"id,name\n1,Desk\n")

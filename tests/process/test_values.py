@@ -15,6 +15,7 @@ import troupe
 BOM = b"\xef\xbb\xbf"
 JSON = {"Content-Type": "application/json"}
 NOTE = "Zebra café menu\r\n"
+TOO_LONG_TO_SEARCH = "x" * 65_537
 
 
 @pytest.fixture(scope="module")
@@ -123,15 +124,13 @@ def test_synonyms_allow_a_trailing_comma_and_invalid_lines_are_reported(node):
     assert "line 4 of the synonyms is not used: it is not UTF-8" in node.process.log()
 
 
-@pytest.mark.parametrize("encoding", ["latin-1", "utf-16"])
-def test_the_command_line_warns_that_a_file_not_in_utf8_is_not_searched(node, tmp_path, encoding):
+def test_the_command_line_warns_that_text_not_in_utf8_is_not_searched(node, tmp_path):
     note = tmp_path / "note.md"
-    note.write_bytes(NOTE.encode(encoding))
-    out, err = cli(node, "put", "note", "--file", str(note))
+    note.write_bytes(NOTE.encode("latin-1"))
+    out, err = cli(node, "put", "note", "--type", "text", "--file", str(note))
     assert out.startswith("revision ") and "warning" not in out
-    assert err.startswith('troupe: warning: the value of "note"') and "stored as bytes, which are not searched" in err
+    assert err.startswith('troupe: warning: the value of "note" is not UTF-8')
     assert node.request("GET", "/v1/kv/note").body == note.read_bytes()
-    assert found(node, "zebra") == []
 
 
 def test_the_command_line_warns_of_a_value_above_the_search_limit_of_the_node(node):
@@ -160,11 +159,10 @@ def test_a_write_and_an_import_warn_of_a_page_that_is_embedded_in_part(make_clus
 @pytest.mark.parametrize(
     "cause, body, content_type, advice",
     [
-        ("encoding", NOTE.encode("latin-1"), None, "convert it to UTF-8"),
         ("media_type", b"a: 1", "application/yaml", "send it as text/plain"),
         ("size", b"x" * 65_537, "text/plain", "[search] value_bytes"),
     ],
-    ids=["encoding", "yaml", "size"],
+    ids=["yaml", "size"],
 )
 def test_a_put_of_a_poorly_searchable_value_warns_and_is_counted(node, cause, body, content_type, advice):
     metric = f'troupe_search_value_warnings_total{{cause="{cause}"}}'
@@ -176,7 +174,7 @@ def test_a_put_of_a_poorly_searchable_value_warns_and_is_counted(node, cause, bo
 
 
 def test_warnings_are_capped_and_concern_only_the_branch_that_ran(node):
-    items = [{"key": f"item{i}", "value": {"base64": "Q2Fm6Q=="}} for i in range(30)]  # "Café" in Latin-1
+    items = [{"key": f"item{i}", "value": TOO_LONG_TO_SEARCH} for i in range(15)]
     assert len(post(node, "/v1/bulk", {"items": items})["warnings"]) == 11
     exists = {"key": "item0", "target": "exists", "op": "=="}
     branches = {"success": [{"put": items[1]}], "failure": [{"put": items[2]}]}
@@ -191,9 +189,9 @@ def test_warnings_are_capped_and_concern_only_the_branch_that_ran(node):
 def test_the_python_client_logs_warnings(node, caplog):
     with troupe.DatabaseClient(nodes=[node.address]) as db, caplog.at_level(logging.INFO, "troupe"):
         db.set("fine", {"a": 1})
-        db.set("one", b"Caf\xe9")
-        db.bulk_set({"two": b"Caf\xe9"})
-        [warning] = db.txn(success=[troupe.Put("three", b"Caf\xe9")]).warnings
+        db.set("one", TOO_LONG_TO_SEARCH)
+        db.bulk_set({"two": TOO_LONG_TO_SEARCH})
+        [warning] = db.txn(success=[troupe.Put("three", TOO_LONG_TO_SEARCH)]).warnings
     assert [message.split('"')[1] for message in caplog.messages] == ["one", "two", "three"]
     assert warning == caplog.messages[-1]
 
@@ -201,4 +199,4 @@ def test_the_python_client_logs_warnings(node, caplog):
 def test_a_node_without_a_text_index_does_not_warn(make_cluster):
     cluster = make_cluster(size=1, settings={"search": {"text": False}})
     cluster.start()
-    assert put(cluster.nodes[0], "a", b"Caf\xe9").json().keys() == {"key", "revision", "created"}
+    assert put(cluster.nodes[0], "a", b"a: 1", "application/yaml").json().keys() == {"key", "revision", "created"}

@@ -54,8 +54,8 @@ describe("keys", LIMIT, () => {
         VALUES,
       );
     assert.equal(await db.get("absent"), undefined);
-    await db.set("v/one", Buffer.from("Café", "latin1"));
-    assert.match(warnings.join(), /UTF-8/);
+    await db.set("v/one", new Raw("a: 1", "application/yaml"));
+    assert.match(warnings.join(), /send it as text\/plain/);
   });
 
   it("takes any text or bytes as a key", async () => {

@@ -94,14 +94,14 @@ export async function syncDeletesWhatItShowed(visit) {
   await isAccessible(page);
   await visit.put("shop/6", "new");
   await button(page, "Import, and delete 1 key").click();
-  await button(page, "Import, and delete 2 keys").waitFor();
-  assert.equal((await keysOf(visit)).length, 6);
+  await sees(page, "5 results");
+  assert.deepEqual(await keysOf(visit), ["shop/1", "shop/2", "shop/3", "shop/4", "shop/6"]);
 
   await drop(page, "shop.csv", "id,name\n1,a\n");
   await button(page, "Replace the stored records").waitFor();
   await tick(page, "Sync").check();
-  await page.getByRole("status").getByRole("button", { name: "5 keys" }).click();
-  await button(page, "Import, and delete 5 keys").click();
+  await page.getByRole("status").getByRole("button", { name: "4 keys" }).click();
+  await button(page, "Import, and delete 4 keys").click();
   await hasKeys(page, ["shop/1"]);
 }
 

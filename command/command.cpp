@@ -103,9 +103,17 @@ struct body_may_grow {
   bool operator()(const collection_change& change) const {
     return change.settings && !(change.settings->synonyms.empty() && change.settings->rules.empty());
   }
+  /// Only large roles take much memory. A node without any still lets users log in, and lose permissions.
+  bool operator()(const access_change& change) const {
+    constexpr std::size_t small_role_entries = 32;
+    const auto* role = std::get_if<access_role>(&change.what);
+    return role != nullptr &&
+           role->read.size() + role->write.size() + role->read_ranges.size() + role->write_ranges.size() >
+               small_role_entries;
+  }
   bool operator()(const one_of<open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                                raise_feature_level, hold_feature_level, revoke_lease, expire_keys,
-                               access_change, retry_embeddings, skip_to_revision, set_archive> auto&) const {
+                               retry_embeddings, skip_to_revision, set_archive> auto&) const {
     return false;
   }
 };

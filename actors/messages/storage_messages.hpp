@@ -159,6 +159,7 @@ struct changes_request {
   std::size_t changes_max = 0;                ///< 0: none, only the position (state_machine::changes_after)
   std::optional<key_ranges::range> scan = {}; ///< asks for the first values of this range too
   std::size_t scan_bytes_max = 0;
+  index_t settled = {}; ///< as for state_machine::changes_after
 };
 /// Requests values that wait for their vectors.
 struct pending_request {

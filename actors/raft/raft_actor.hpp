@@ -4,7 +4,7 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/node_memory.hpp"
-#include "actors/raft/requests/costly_writes.hpp"
+#include "actors/raft/requests/write_admission.hpp"
 #include "actors/raft/resources/history_policy.hpp"
 #include "actors/raft/resources/snapshot_policy.hpp"
 #include "actors/steady_clock.hpp"

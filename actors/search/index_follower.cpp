@@ -182,6 +182,10 @@ void index_follower::pull_changes(bool refreshes) {
   changes_request asked{position_, embedding_.id, waits, keeps ? options_.pull_changes : 0};
   if (scan && keeps) asked.scan = scan->keys;
   asked.scan_bytes_max = options_.scan_bytes;
+  // Until the index is settled, a former engine may still have the keys that are no longer indexed.
+  if (const auto& index = context_.index();
+      index.settled() && index.table().policy_of(options_.scope.synonyms_key).is_indexed())
+    asked.settled = index.table().version();
   // No time-out: storage answers when something has changed.
   context_.self()
       ->request(storage_, caf::infinite, std::move(asked))
@@ -288,7 +292,7 @@ void index_follower::follow(storage::change_batch& batch, bool keeps,
                                   tick{now + options_.rest_ms});
   }
   progress_changed();
-  context_.gate().proceed();
+  context_.run_gate();
 }
 
 void index_follower::progress_changed() {

@@ -7,13 +7,11 @@ namespace troupe {
 
 void index_gate::add_search(search one) {
   if (!closed_) waiting_.push_back({++last_, std::move(one)});
-  proceed();
 }
 
 index_gate::reader index_gate::add_saver(std::function<bool()> is_wanted, part_set parts) {
   const auto who = ++last_;
   readers_.emplace(who, open_reader{kind::saver, {who, {{}, std::move(is_wanted)}}, std::move(parts)});
-  proceed();
   return who;
 }
 
@@ -23,19 +21,18 @@ index_gate::reader index_gate::add_writer(part_set parts) {
   return who;
 }
 
-void index_gate::change(std::function<void()> action, changed_parts parts) {
-  changes_.push_back({++last_, std::move(action), std::move(parts)});
-  proceed();
+void index_gate::change(action what, changed_parts parts) {
+  changes_.push_back({++last_, std::move(what), std::move(parts)});
 }
 
-void index_gate::rearrange(std::function<void()> action, spares_parts spares) {
-  changes_.push_back({++last_, std::move(action), part_set::all, std::move(spares)});
-  proceed();
+void index_gate::rearrange(action what, spares_parts spares) {
+  changes_.push_back({++last_, std::move(what), part_set::all, std::move(spares)});
 }
 
 void index_gate::next_turn(reader who, std::function<void(bool)> answer, std::optional<part_set> parts) {
   auto& one = readers_.at(who);
-  if (!may_go_on(one) || (one.is == kind::quick && !has_slow_room())) return answer(false);
+  if (!may_go_on(one) || (one.is == kind::quick && !has_slow_room()))
+    return refusals_.push_back(std::bind_front(std::move(answer), false));
   if (one.is == kind::quick) {
     one.is = kind::slow;
     --quick_;
@@ -44,7 +41,6 @@ void index_gate::next_turn(reader who, std::function<void(bool)> answer, std::op
   if (parts) one.parts = *std::move(parts);
   one.answer = std::move(answer);
   (one.is == kind::saver ? paused_savers_ : paused_searches_).push_back(who);
-  proceed();
 }
 
 bool index_gate::may_go_on(const open_reader& one) const {
@@ -61,39 +57,40 @@ index_gate::waiting_search index_gate::remove(reader who) {
 
 void index_gate::end(reader who) {
   remove(who);
-  proceed();
 }
 
 void index_gate::repeat(reader who) {
   auto one = remove(who);
   if (!closed_) repeats_.push_back(std::move(one));
-  proceed();
 }
 
 void index_gate::expire() {
-  const auto has_expired = [](const waiting_search& one) {
+  const auto has_expired = [this](const waiting_search& one) {
     if (one.what.is_wanted()) return false;
-    one.what.expire();
+    refusals_.push_back(one.what.expire);
     return true;
   };
   std::erase_if(waiting_, has_expired);
   std::erase_if(repeats_, has_expired);
-  proceed();
 }
 
 void index_gate::close() {
   closed_ = true;
   waiting_.clear();
   repeats_.clear();
-  proceed();
 }
 
-void index_gate::proceed() {
-  if (std::exchange(proceeding_, true)) return;
-  while (make_a_change() || (has_slow_room() && begin_one(repeats_, kind::slow)) ||
-         (quick_ < threads_ && begin_one(waiting_, kind::quick)) || resume_search() || resume_saver()) {
+index_gate::action index_gate::next_action() {
+  if (!refusals_.empty()) {
+    auto first = std::move(refusals_.front());
+    refusals_.pop_front();
+    return first;
   }
-  proceeding_ = false;
+  auto next = next_change();
+  if (!next && has_slow_room()) next = begin_one(repeats_, kind::slow);
+  if (!next && quick_ < threads_) next = begin_one(waiting_, kind::quick);
+  if (!next) next = resume_search();
+  return next ? next : resume_saver();
 }
 
 /// A change waits for the open readers of its parts, and for the searches of them that came before it. It
@@ -113,13 +110,12 @@ bool index_gate::may_change(const waiting_change& one) const {
   return true;
 }
 
-bool index_gate::make_a_change() {
+index_gate::action index_gate::next_change() {
   const auto next = std::ranges::find_if(changes_, [this](const auto& one) { return may_change(one); });
-  if (next == changes_.end()) return false;
-  const auto action = std::move(next->action);
+  if (next == changes_.end()) return nullptr;
+  auto what = std::move(next->what);
   changes_.erase(next);
-  action();
-  return true;
+  return what;
 }
 
 /// A search that passes a change has to go on, because that change, and all behind it, may wait for its end.
@@ -156,7 +152,7 @@ index_gate::way index_gate::way_of(arrival number, const part_set& parts) const 
   return found;
 }
 
-bool index_gate::begin_one(std::deque<waiting_search>& from, kind as) {
+index_gate::action index_gate::begin_one(std::deque<waiting_search>& from, kind as) {
   for (auto next = from.begin(); next != from.end(); ++next) {
     auto parts = next->what.parts();
     if (!parts) continue;
@@ -165,45 +161,43 @@ bool index_gate::begin_one(std::deque<waiting_search>& from, kind as) {
     auto one = std::move(*next);
     from.erase(next);
     const auto who = ++last_;
-    if (!one.what.begin(who, as == kind::slow)) return true;
+    action begin = std::bind_front(one.what.begin, who, as == kind::slow);
     readers_.emplace(who, open_reader{as, std::move(one), *std::move(parts), its_way == way::passes});
     ++(as == kind::slow ? slow_ : quick_);
-    return true;
+    return begin;
   }
-  return false;
+  return nullptr;
 }
 
-bool index_gate::resume_search() {
+index_gate::action index_gate::resume_search() {
   const auto slow_turns = slow_ - paused_searches_.size();
-  if (paused_searches_.empty() || (slow_turns != 0 && slow_turns + quick_ >= threads_)) return false;
+  if (paused_searches_.empty() || (slow_turns != 0 && slow_turns + quick_ >= threads_)) return nullptr;
   const auto stays_paused = [this](reader who) {
     return std::ranges::any_of(changes_, [&](const waiting_change& change) {
       return may_pause_for(readers_.at(who), change) && !is_held(change, change.parts());
     });
   };
   const auto next = std::ranges::find_if_not(paused_searches_, stays_paused);
-  if (next == paused_searches_.end()) return false;
+  if (next == paused_searches_.end()) return nullptr;
   auto& one = readers_.at(*next);
   paused_searches_.erase(next);
   const bool goes_on = !closed_ && may_go_on(one) && one.of.what.is_wanted();
   ++one.turns;
-  std::exchange(one.answer, nullptr)(goes_on);
-  return true;
+  return std::bind_front(std::exchange(one.answer, nullptr), goes_on);
 }
 
 /// A job that is not wanted ends without regard to changes: the saver's next job may be what they wait for.
-bool index_gate::resume_saver() {
-  if (paused_savers_.empty()) return false;
+index_gate::action index_gate::resume_saver() {
+  if (paused_savers_.empty()) return nullptr;
   auto& one = readers_.at(paused_savers_.front());
   const bool is_wanted = one.of.what.is_wanted();
   const auto comes_first = [&](const waiting_change& change) {
     const auto changed = change.parts();
     return changed.overlaps(one.parts) && !is_held(change, changed, false);
   };
-  if (is_wanted && (has_writer(one.parts) || std::ranges::any_of(changes_, comes_first))) return false;
+  if (is_wanted && (has_writer(one.parts) || std::ranges::any_of(changes_, comes_first))) return nullptr;
   paused_savers_.pop_front();
-  std::exchange(one.answer, nullptr)(is_wanted);
-  return true;
+  return std::bind_front(std::exchange(one.answer, nullptr), is_wanted);
 }
 
 } // namespace troupe

@@ -17,35 +17,39 @@
 
 namespace troupe {
 
-/// Used by one actor. Each function calls the callbacks that have become due, which may call the gate again.
+/// Takes events and returns actions. An event only records what has happened; afterwards the owner runs
+/// next_action() until there is none. An action may cause further events. The gate itself calls only the
+/// functions that answer its questions, such as search::parts, and those must cause no event.
 ///
-/// A reader is open from its beginning until end() or repeat(). A search normally waits for the earlier
-/// changes of its parts. It passes such a change, which means that it runs first, if the change has to wait
-/// long anyway.
+/// A search waits for a thread, for a writer of its parts, and for the earlier changes of its parts. It
+/// passes such a change, which means that it runs first, if the change has to wait long anyway. A search that
+/// needs a second turn is slow. It has to give up and begin again if too many are slow, or if it has passed a
+/// change and holds that up. A search is refused only if the gate is full(), or if its time ends first.
+///
+/// A reader is open from its beginning until end() or repeat(). The gate has one owner.
 class index_gate {
 public:
   /// Identifies an open search, saver or writer.
   using reader = std::uint64_t;
   using part_set = troupe::search::part_set;
-  /// The callbacks that the caller of add_search() supplies.
+  using action = std::function<void()>;
   struct search {
-    /// Hands the search to a worker. Returns false if it needs none, for example because it was refused; the
-    /// reader is then not open, and must not be ended. `is_slow` is true when it begins again after repeat().
-    std::function<bool(reader, bool is_slow)> begin;
+    /// The action that hands the search to a worker, or ends the reader if it needs none. `is_slow` is true
+    /// when it begins again after repeat().
+    std::function<void(reader, bool is_slow)> begin;
     /// Returns whether the result is still needed. Is asked before each further turn, and by
-    /// index_gate::expire(). Must not call the gate.
+    /// index_gate::expire().
     std::function<bool()> is_wanted;
-    /// Is called when index_gate::expire() removes the waiting search because it is no longer wanted. It may
-    /// be null only if that never happens. Until then, begin() may be called for an unwanted search too. Must
-    /// not call the gate.
-    std::function<void()> expire = {};
+    /// The action for a waiting search that index_gate::expire() removes. It may be null only if that never
+    /// happens. Until then, an unwanted search may begin too.
+    action expire = {};
     /// Returns the parts that it would read if it began now. Returns nothing if further changes have to come
-    /// first, because the index has half of a transaction. Must not call the gate.
+    /// first, because the index has half of a transaction.
     std::function<std::optional<part_set>()> parts = part_set::all;
   };
-  /// Returns the parts that a change would touch if it were made now. Must not call the gate.
+  /// Returns the parts that a change would touch if it were made now.
   using changed_parts = std::function<part_set()>;
-  /// Returns whether a change would leave these parts as they are. Must not call the gate.
+  /// Returns whether a change would leave these parts as they are.
   using spares_parts = std::function<bool(const part_set&)>;
 
   /// The most slow searches that are open for each thread. A slow search is one that needs a second turn. It
@@ -62,7 +66,7 @@ public:
   /// Returns the number of searches that wait to begin, or to begin again.
   std::size_t waiting() const { return waiting_.size() + repeats_.size(); }
   bool full() const { return waiting() >= waiting_max; }
-  /// Queues a search, which may begin at once. After close() it is dropped without any callback.
+  /// Queues a search. After close() it is dropped without any action.
   /// Precondition: not full().
   void add_search(search one);
   /// Opens a reader for a job of the saver. is_wanted() is asked before each further turn. The first turn
@@ -70,34 +74,33 @@ public:
   reader add_saver(std::function<bool()> is_wanted, part_set parts = part_set::all());
   /// Opens a writer, which keeps all others out of these parts until end(). Call this from a change of them.
   reader add_writer(part_set parts);
-  /// Calls `action` when nobody reads or writes these parts, which may be at once. A saver between two turns
+  /// Queues an action that is due when nobody reads or writes these parts. A saver between two turns
   /// does not count as reading. Earlier searches of these parts run first, and those of other parts begin
   /// first, except those that are held up themselves or wait to begin again. Changes of different parts do
   /// not wait for each other.
-  void change(std::function<void()> action, changed_parts parts = part_set::all);
+  void change(action what, changed_parts parts = part_set::all);
   /// Queues a change of all parts, like change(). But a slow search whose parts it spares stays open, and
   /// only pauses between two turns.
-  void rearrange(std::function<void()> action, spares_parts spares);
+  void rearrange(action what, spares_parts spares);
 
-  /// Pauses a reader that has used up its turn, and calls answer(true) when it may go on. answer(false) means
-  /// that it has to give up: it is no longer wanted, too many searches are slow, it may not pass a change any
-  /// longer, or it is a search and the gate is closed. The answer may come at once. With `parts`, the saver
-  /// names those that it reads from now on. After false the reader is still open, until end() or repeat().
-  /// Precondition: `who` is an open search or saver, and is not paused.
+  /// Pauses a reader that has used up its turn, until the action answer(true) lets it go on. answer(false)
+  /// means that it has to give up: it is no longer wanted, too many searches are slow, it may not pass a
+  /// change any longer, or it is a search and the gate is closed. With `parts`, the saver names those that it
+  /// reads from now on. After false the reader is still open, until end() or repeat(). Precondition: `who` is
+  /// an open search or saver, and is not paused.
   void next_turn(reader who, std::function<void(bool)> answer, std::optional<part_set> parts = {});
-  /// Removes a reader that has finished or given up, and lets in what has waited for it. Precondition: it is
+  /// Removes a reader that has finished or given up. Precondition: it is
   /// open, and does not wait for the answer of next_turn().
   void end(reader who);
   /// Removes a search that has given up, and queues it to begin again as a slow one, when there is room for
   /// that and no change of its parts waits. After close() it is only removed. The precondition is that of
   /// end().
   void repeat(reader who);
-  /// Removes the waiting searches that are no longer wanted, and calls their search::expire.
+  /// Removes the waiting searches that are no longer wanted, whose search::expire becomes due.
   void expire();
-  /// Makes the changes, begins the searches and grants the turns that have become possible. Call it when
-  /// search::parts() may have another answer without a change. A call from within a callback of proceed()
-  /// does nothing, since the outer call goes on.
-  void proceed();
+  /// Returns the next change, beginning or turn that is possible, or null. The gate takes it as done, so run
+  /// it before the next call. Ask also when search::parts() may have another answer without any event.
+  action next_action();
   /// Drops the waiting searches and all later ones, without answering them, and gives open searches no
   /// further turn. Changes and the saver go on.
   void close();
@@ -117,7 +120,7 @@ private:
   };
   struct waiting_change {
     arrival number;
-    std::function<void()> action;
+    action what;
     changed_parts parts;
     spares_parts spares = {}; ///< null: it is no rearrangement
   };
@@ -132,8 +135,8 @@ private:
   /// What the earlier changes mean for a search: none concerns it, it may pass them, or it has to wait.
   enum class way : std::uint8_t { free, passes, blocked };
 
-  /// Makes the first waiting change that may_change(). Returns false if there is none.
-  bool make_a_change();
+  /// Removes and returns the first waiting change that may_change().
+  action next_change();
   /// Returns whether the change can be made now. It waits for the open readers of its parts, except paused
   /// ones that may_pause_for() it, and for earlier changes of them that are not held. It also waits for the
   /// earlier searches that read its parts or could begin, unless those wait for a writer or for further
@@ -151,18 +154,18 @@ private:
   /// Returns how the waiting changes before arrival `number` affect a search or change of these parts. A
   /// writer of the parts always blocks it.
   way way_of(arrival number, const part_set& parts) const;
-  /// Removes the first search of `from` that may begin, and calls its search::begin. Returns false if there
-  /// is none. A search that begins again as a slow one passes no change, whenever that has come.
-  bool begin_one(std::deque<waiting_search>& from, kind as);
+  /// Opens the first search of `from` that may begin. A search that begins again as a slow one passes no
+  /// change, whenever that has come.
+  action begin_one(std::deque<waiting_search>& from, kind as);
   /// Returns false for a search that passes a change and has used up its turns or is blocked by now. Returns
   /// true for all other readers.
   bool may_go_on(const open_reader& one) const;
-  /// Answers the first paused search that need not stay paused for a rearrangement, and returns whether there
-  /// was one. That takes a free thread, except that one slow search may always run.
-  bool resume_search();
-  /// Answers the first paused saver, unless a writer or a change of its parts comes first. Returns whether it
-  /// did. A job that is no longer wanted is refused without regard to changes.
-  bool resume_saver();
+  /// Answers the first paused search that need not stay paused for a rearrangement. That takes a free thread,
+  /// except that one slow search may always run.
+  action resume_search();
+  /// Answers the first paused saver, unless a writer or a change of its parts comes first. A job that is no
+  /// longer wanted is refused without regard to changes.
+  action resume_saver();
   /// Forgets an open reader, and returns its arrival number and callbacks.
   waiting_search remove(reader who);
   bool has_slow_room() const { return slow_ < threads_ * slow_per_thread; }
@@ -177,8 +180,8 @@ private:
   std::deque<waiting_search> waiting_;
   std::deque<waiting_search> repeats_; ///< searches that wait to begin again
   std::list<waiting_change> changes_;
+  std::deque<action> refusals_; ///< of turns, and of searches whose time has ended
   bool closed_ = false;
-  bool proceeding_ = false;
 };
 
 } // namespace troupe

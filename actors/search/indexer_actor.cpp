@@ -87,6 +87,7 @@ indexer_actor::behavior_type indexer_behavior(indexer_pointer self, indexer_opti
     if (message.reason != caf::exit_reason::user_shutdown)
       return caf::scheduled_actor::default_exit_handler(actor, message);
     p->context.gate().close();
+    p->context.run_gate();
     p->context.worker().when_idle(
         [p, actor] { p->saved.stop([actor] { actor->quit(caf::exit_reason::user_shutdown); }); });
   });
@@ -98,6 +99,7 @@ indexer_actor::behavior_type indexer_behavior(indexer_pointer self, indexer_opti
         p->context.gate().next_turn(
             asked.reader, [answer = std::move(asked.answer)](bool goes_on) { answer->set_value(goes_on); },
             std::move(asked.parts));
+        p->context.run_gate();
       },
       [=](const tick& t) { p->on_tick(t); },
   };

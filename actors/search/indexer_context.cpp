@@ -25,10 +25,19 @@ std::function<void()> indexer_context::on_index(change_action action) {
 
 void indexer_context::change(change_action action, index_gate::changed_parts parts) {
   gate_.change(on_index(std::move(action)), std::move(parts));
+  run_gate();
 }
 
 void indexer_context::rearrange(change_action action, index_gate::spares_parts spares) {
   gate_.rearrange(on_index(std::move(action)), std::move(spares));
+  run_gate();
+}
+
+void indexer_context::run_gate() {
+  if (std::exchange(runs_gate_, true)) return;
+  while (const auto action = gate_.next_action())
+    action();
+  runs_gate_ = false;
 }
 
 void indexer_context::do_work(bool is_long, const search::part_set& parts, const change_action& work,

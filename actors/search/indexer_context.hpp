@@ -6,6 +6,7 @@
 #include "actors/search/index_gate.hpp"
 #include "actors/search/indexer_actor.hpp"
 #include "actors/search/long_changes.hpp"
+#include "actors/search/merged_grants.hpp"
 #include "actors/search/pending_searches.hpp"
 
 #include <set>
@@ -22,8 +23,14 @@ public:
 
   indexer_pointer self() const { return self_; }
   const indexer_options& options() const { return *options_; }
+  /// Call run_gate() after its events.
   index_gate& gate() { return gate_; }
+  /// Runs the actions that the gate has. Within one of them it does nothing, because the outer call goes on.
+  void run_gate();
   long_changes& worker() { return worker_; }
+  granted_keys::shared_ranges readable_by(const storage::access_rights& rights) {
+    return grants_.of(rights.read);
+  }
   /// Starts a search worker or the saver, linked to the indexer, and returns its handle.
   template <class Behavior>
   auto spawn(Behavior behavior) const {
@@ -87,15 +94,17 @@ private:
 
   indexer_pointer self_;
   std::shared_ptr<const indexer_options> options_;
+  merged_grants grants_;
   index_gate gate_;
-  long_changes worker_{self_, *options_, gate_};
+  long_changes worker_{self_, *options_, gate_, [this] { run_gate(); }};
   std::int64_t now_ms_ = 0;
   std::shared_ptr<search::catalog> index_;
   std::deque<std::function<void()>> later_;
   std::set<std::string> merging_;    ///< These parts have a step of their background work on its way.
   std::deque<std::string> to_merge_; ///< Their first steps take turns with `later_`.
-  bool is_step_sent_ = false;        ///< a merge_index message is on its way
-  bool is_settling_ = false;         ///< a call of catalog::settle() is scheduled
+  bool runs_gate_ = false;
+  bool is_step_sent_ = false; ///< a merge_index message is on its way
+  bool is_settling_ = false;  ///< a call of catalog::settle() is scheduled
 };
 
 } // namespace troupe

@@ -50,6 +50,7 @@ void long_changes::run(const std::shared_ptr<search::catalog>& index, const sear
         while (is_idle() && !readers_.empty())
           call_first_of(readers_);
         gate_.end(writer);
+        run_gate_();
         proceed();
       });
 }

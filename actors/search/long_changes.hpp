@@ -15,9 +15,9 @@ class long_changes {
 public:
   using callback = std::function<void()>;
 
-  /// The options and the gate must outlive this object.
-  long_changes(indexer_pointer self, const indexer_options& options, index_gate& gate)
-      : self_(self), options_(options), gate_(gate) {}
+  /// The options and the gate must outlive this object. `run_gate` runs the gate's actions.
+  long_changes(indexer_pointer self, const indexer_options& options, index_gate& gate, callback run_gate)
+      : self_(self), options_(options), gate_(gate), run_gate_(std::move(run_gate)) {}
 
   /// Has the index worker call `work`, which may use only these parts and what it owns. Afterwards the
   /// indexer calls `then`, before the gate lets anyone else into the parts. Call it from a change of these
@@ -42,6 +42,7 @@ private:
   indexer_pointer self_;
   const indexer_options& options_;
   index_gate& gate_;
+  callback run_gate_;
   side_worker_actor worker_; ///< null until it is first needed
   /// The number of jobs that the worker has. There are several only if the gate has kept one of them waiting.
   std::size_t running_ = 0;

@@ -21,7 +21,8 @@ bool pending_searches::fresh(waiting& w, const index_progress& now, const collec
   if (!w.search.request.wait_vectors || w.search.lacks_vectors) return true;
   if (!w.vectors_wanted) w.vectors_wanted = now.indexed;
   const auto* rights = access.rights_of(w.search.caller);
-  return !rights || now.vectors_for(w.search.request, collections, rights->read) >= *w.vectors_wanted;
+  return !rights ||
+         now.vectors_for(w.search.request, collections, *rights->read.merged()) >= *w.vectors_wanted;
 }
 
 std::vector<routed_search> pending_searches::ready(const index_progress& now,

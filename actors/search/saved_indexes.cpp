@@ -84,6 +84,7 @@ void saved_indexes::load_text(collection_table collections, std::function<bool()
       ->request(saver_, caf::infinite, load_text_index{reader, std::move(collections)})
       .then([this, reader, then = std::move(then)](saver_job_end& end) {
         context_.gate().end(reader);
+        context_.run_gate();
         then(end);
       });
 }
@@ -184,6 +185,7 @@ void saved_indexes::begin_save(search::catalog& index, std::uint64_t bytes) {
           end_save();
         });
         context_.gate().end(reader);
+        context_.run_gate();
       });
 }
 

@@ -12,7 +12,7 @@ namespace {
 /// refuses a collection that the caller cannot see, without telling its prefix.
 std::optional<refusal> authorize_change(const storage::access_table& access, const search::catalog& index,
                                         const routed_search& s) {
-  if (!keys_of(index, s.request, &access.rights_of(s.caller)->read)) return std::nullopt;
+  if (!keys_of(index, s.request, access.rights_of(s.caller)->read.merged().get())) return std::nullopt;
   const auto keys = keys_of(index, s.request, nullptr).value();
   transaction whole;
   for (const auto& [start, end] : keys.ranges())

@@ -75,6 +75,7 @@ void search_dispatcher::on_tick() {
     for (auto& s : pending_.lagging_probes(context_.now_ms()))
       run(std::move(s));
   context_.gate().expire();
+  context_.run_gate();
   follower_.resume();
   want_tick();
   kept_.expire(context_.now_ms());
@@ -124,9 +125,11 @@ bool search_dispatcher::waits_for_rebuild(const routed_search& s) const {
   if (index.settled()) return false;
   const bool is_stale = s.request.freshness == consistency::stale && !s.request.min_revision;
   const auto* rights = follower_.access().rights_of(s.caller);
-  for (std::size_t i = 0; rights && i < search_count(s.request); ++i)
-    if (const auto& one = search_at(s.request, i); changes_model_for(index, one, rights->read) ||
-                                                   (!is_stale && lacks_values_for(index, one, rights->read)))
+  if (rights == nullptr) return false;
+  const auto readable = context_.readable_by(*rights);
+  for (std::size_t i = 0; i < search_count(s.request); ++i)
+    if (const auto& one = search_at(s.request, i);
+        changes_model_for(index, one, *readable) || (!is_stale && lacks_values_for(index, one, *readable)))
       return true;
   return false;
 }
@@ -148,14 +151,16 @@ void search_dispatcher::queue(const search_ptr& s, std::optional<std::size_t> mi
     auto reached = freshness_.progress_for(s->asked);
     if (reached.ready && reached.applied < s->waited_for.applied) reached = s->waited_for;
     if (std::exchange(*meeting, nullptr)) follower_.resume();
-    return begin(s, {reader, is_slow, context_.shared_index(), std::move(reached), s, {}, {}, mistyped_of});
+    if (!begin(s, {reader, is_slow, context_.shared_index(), std::move(reached), s, {}, {}, mistyped_of}))
+      context_.gate().end(reader);
   };
   // The search lives as long as the first function does.
   auto* asked = &s->asked;
   context_.gate().add_search(
       {begin_job, [this, asked] { return !asked->due.passed(context_.time()); },
-       [this, asked] { is_overdue(*asked); },
+       [this, s] { is_overdue(s->asked); },
        [this, asked, kept = meeting.get()] { return freshness_.parts_if_whole(*asked, *kept); }});
+  context_.run_gate();
   want_tick();
 }
 
@@ -221,18 +226,20 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
   if (is_overdue(asked) || !(asked.listing ? prepare_listing(asked, job) : prepare_search(*s, job)))
     return false;
   const auto& rights = *follower_.access().rights_of(asked.caller);
-  job.readable = rights.read;
+  job.readable = *context_.readable_by(rights);
   job.collections = job.index->table();
   auto then = [this, s, reader = job.reader, mistyped_of = job.mistyped_of, user = rights.user,
-               readable = asked.request.paged ? rights.read : key_ranges{}](search_job_end& end) {
+               readable = asked.request.paged ? job.readable : key_ranges{}](search_job_end& end) {
     if (end.gave_up && !is_overdue(s->asked)) {
       context_.gate().repeat(reader);
+      context_.run_gate();
       return want_tick();
     }
     if (end.listing) send_listing(s->asked, *std::move(end.listing));
     if (end.page) send_page(s->asked, user, readable, end);
     if (mistyped_of && !end.gave_up) queries_.embed(s, *mistyped_of, std::move(end.mistyped));
     context_.gate().end(reader);
+    context_.run_gate();
   };
   workers_.run(std::move(job), std::move(then));
   return true;
@@ -242,7 +249,7 @@ std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const sear
                                                                       const storage::access_rights& rights) {
   const auto place = kept_.parse(request.cursor);
   const auto* kept = place ? kept_.find(place->number, context_.now_ms()) : nullptr;
-  if (!kept || kept->user != rights.user || kept->readable != rights.read) return nullptr;
+  if (!kept || kept->user != rights.user || kept->readable != *context_.readable_by(rights)) return nullptr;
   kept_results::entry page{kept->request, {}, kept->total, kept->indexed, kept->vectors};
   page.counts_cut = kept->counts_cut;
   page.text_fallback = kept->text_fallback;

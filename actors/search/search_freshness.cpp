@@ -10,15 +10,16 @@ key_ranges search_freshness::keys_of(const routed_search& s) const {
   const auto* rights = access_.rights_of(s.caller);
   if (rights == nullptr || s.is_probe) return {};
   const auto& index = context_.index();
-  if (s.listing && s.listing->name.empty()) return rights->read;
+  const auto readable = context_.readable_by(*rights);
+  if (s.listing && s.listing->name.empty()) return *readable;
   if (s.listing) {
     const auto* named = index.table().named(s.listing->name);
-    return named != nullptr ? rights->read.with_prefix(named->settings.prefix) : key_ranges{};
+    return named != nullptr ? readable->with_prefix(named->settings.prefix) : key_ranges{};
   }
-  if (s.request.further.empty()) return keys_read_by(index, s.request, rights->read);
+  if (s.request.further.empty()) return keys_read_by(index, s.request, *readable);
   std::vector<key_ranges::range> all;
   for (std::size_t i = 0; i < search_count(s.request); ++i) {
-    const auto own = keys_read_by(index, search_at(s.request, i), rights->read);
+    const auto own = keys_read_by(index, search_at(s.request, i), *readable);
     all.insert(all.end(), own.ranges().begin(), own.ranges().end());
   }
   return key_ranges::union_of(std::move(all));
@@ -33,10 +34,11 @@ search::part_set search_freshness::parts_of(const routed_search& s) const {
   const auto* rights = access_.rights_of(s.caller);
   if (rights == nullptr) return {}; // It will be refused.
   const auto& index = context_.index();
+  const auto readable = context_.readable_by(*rights);
   if (s.listing) return parts_listed_by(index, *s.listing);
-  auto parts = parts_read_by(index, s.request, rights->read);
+  auto parts = parts_read_by(index, s.request, *readable);
   for (const auto& other : s.request.further)
-    parts.add(parts_read_by(index, other, rights->read));
+    parts.add(parts_read_by(index, other, *readable));
   return parts;
 }
 

@@ -5,7 +5,7 @@
 namespace troupe {
 
 storage::change_batch state_followers::answer(const changes_request& what) const {
-  auto batch = machine_.changes_after(what.after, what.changes_max);
+  auto batch = machine_.changes_after(what.after, what.changes_max, what.settled);
   if (what.scan) batch.scanned = machine_.scan(*what.scan, what.scan_bytes_max);
   return batch;
 }

@@ -1,5 +1,6 @@
 #include "net/frontend/frontend.hpp"
 
+#include "command/answer_size.hpp"
 #include "formats/json/media_types.hpp"
 #include "formats/json/options.hpp"
 
@@ -38,6 +39,10 @@ frontend::frontend(loop_services& loop, boost::asio::io_context& context, fronte
   budget_->memory.can_process = options_.can_process;
   budget_->in_flight_max = limits().requests_in_flight;
   budget_->connections_max = limits().connections;
+  budget_->turns.post = [&loop](std::function<void()> turn) { loop.post(std::move(turn)); };
+  budget_->turns.on_turn = [times = options_.turns, record = turns_](auto began, auto ended) {
+    record->add(began, ended);
+  };
 }
 
 result<void> frontend::check_value(media_type type, std::string_view bytes) {
@@ -90,6 +95,15 @@ void frontend::start() {
 }
 
 void frontend::answered(answer& one) {
+  // One write can answer every watch, so those count even if they are small.
+  const auto* seen = std::get_if<watch_result>(&one.body);
+  const auto bytes = seen != nullptr ? watches_.size_of(*seen).total() : estimate_size(one.body).total();
+  if ((seen == nullptr && bytes <= loop_turns::small_bytes) || budget_->turns.admits(bytes))
+    return pass_on(one);
+  budget_->turns.defer(bytes, [this, waiting = std::move(one)]() mutable { pass_on(waiting); });
+}
+
+void frontend::pass_on(answer& one) {
   if (watch_streams::asked(one.id))
     watches_.answered(one);
   else
@@ -151,6 +165,7 @@ void frontend::close() {
   for (const auto& each : protocols_)
     each->close();
   give_up();
+  budget_->turns.clear();
   warn_if_any(slow_.end_period());
   sweep_timer_.reset();
   stop_timer_.reset();

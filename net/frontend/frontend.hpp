@@ -127,7 +127,7 @@ public:
   void post(std::function<void()> action) { loop_.post(std::move(action)); }
   /// Bodies and answers from these sizes on would keep the loop from other clients for milliseconds.
   static constexpr std::size_t large_body_bytes = 64u << 10;
-  static constexpr std::size_t large_answer_bytes = 256u << 10;
+  static constexpr std::size_t large_answer_bytes = watch_streams::large_answer_bytes;
   /// Runs `work` on the thread for parsing or for rendering, and then `done` on the loop, unless the front
   /// end has stopped meanwhile. `request` is the text by which a warning about a long turn names the work. An
   /// exception from `work` ends the event loop, which closes the connections of all protocols.
@@ -159,7 +159,8 @@ public:
 
   frontend(loop_services& loop, boost::asio::io_context& context, frontend_options options,
            std::shared_ptr<prometheus::Registry> registry);
-  /// Passes an answer of the node to the request or the watch that waits for it, if one still does.
+  /// Passes an answer of the node to the request or the watch that waits for it, if one still does. A large
+  /// answer, and any of a watch, may wait for a later turn (net/transport/loop_turns.hpp).
   void answered(answer& one);
 
 private:
@@ -178,6 +179,7 @@ private:
   /// Closes all protocols at once, refuses whatever is open, and cancels the timers.
   void close();
 
+  void pass_on(answer& one);
   /// Reports the memory in use, and starts sweep() unless it runs. Deadlines are checked only while something
   /// has one, so that an idle loop sleeps.
   void keep_sweeping();
@@ -199,7 +201,9 @@ private:
   std::shared_ptr<prometheus::Registry> registry_;
   std::shared_ptr<node_budget> budget_ = std::make_shared<node_budget>();
   request_table requests_{loop_, *budget_};
-  watch_streams watches_{loop_, *budget_};
+  watch_streams watches_{
+      loop_, *budget_,
+      std::bind_front(&frontend::convert, this, conversion::rendering, "the events of a watch")};
   authenticator passwords_{loop_, requests_};
   slow_requests slow_{options_.slow_request};
   turn_record* turns_ = &options_.turns->of("http_gateway");

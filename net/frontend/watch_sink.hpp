@@ -51,7 +51,8 @@ public:
   virtual ~watch_sink() = default;
 
   /// Returns the changes as the bytes that the protocol sends. Watchers of the same keys may share the bytes,
-  /// so these must depend on nothing but the events, the class of the sink and form().
+  /// so these must depend on nothing but the events, the class of the sink and form(). It may be
+  /// called on another thread, which may also be the one to destroy the sink.
   virtual std::string render(const std::vector<revision_events>& events) const = 0;
   /// Returns a number for the options that affect render(). Sinks of one class share bytes only if their
   /// numbers are equal.

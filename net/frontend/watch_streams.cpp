@@ -1,6 +1,5 @@
 #include "net/frontend/watch_streams.hpp"
 
-#include "command/answer_size.hpp"
 #include "net/frontend/lost_answer.hpp"
 #include "net/secrets/secrets.hpp"
 
@@ -20,11 +19,14 @@ std::optional<begun_watch> watch_streams::begin(watch_call&& call, const watch_r
   free_.pop_back();
   one.now = state::writing;
   ++one.generation;
-  one.until = watched_until(call.wanted.from, first);
+  // The first update is wanted at once, so large events are left to the second.
+  const bool is_large = call.wanted.from && size_of(first).total() >= large_answer_bytes;
+  const auto shown = is_large ? watch_result{} : first;
+  one.until = watched_until(call.wanted.from, shown);
   one.call = std::move(call);
   one.sink = std::move(sink);
   one.refused_since = {};
-  return begun_watch{id_of(one), update_of(one, first)};
+  return begun_watch{id_of(one), update_of(one, shown)};
 }
 
 watch_streams::stream* watch_streams::find(watch_id id) {
@@ -56,6 +58,15 @@ void watch_streams::answered(const answer& got) {
   write(one, got.body);
 }
 
+answer_size watch_streams::size_of(const watch_result& result) {
+  if (!result.events) return {};
+  if (measured_.lock() != result.events) {
+    measured_ = result.events;
+    measured_size_ = estimate_size(result);
+  }
+  return measured_size_;
+}
+
 void watch_streams::time_passed(clock::time_point now) {
   forget_rendered();
   // By index, because sinks may add streams. Those are not due.
@@ -73,6 +84,8 @@ void watch_streams::time_passed(clock::time_point now) {
 }
 
 void watch_streams::end_all() {
+  for (auto& job : renderings_)
+    job.text.form = UINT32_MAX; // If the loop ends now, so does the job, and no later stream may wait for it.
   for (std::size_t slot = 0, count = streams_.size(); slot < count; ++slot)
     if (streams_[slot].now != state::unused) end(streams_[slot], lost_answer(false, true));
   forget_rendered();
@@ -94,15 +107,51 @@ void watch_streams::ask(stream& one, clock::time_point now) {
 
 void watch_streams::write(stream& one, const answer_body& body) {
   const auto& result = std::get<watch_result>(body);
-  if (!find_rendered(*one.sink, result) && !budget_.memory.can_hold(estimate_size(body).content))
+  const auto size = find_rendered(*one.sink, result) ? answer_size{} : size_of(result);
+  const auto is_begun = [&](const rendering& job) { return job.text.fits(*one.sink, result); };
+  const auto begun = std::ranges::find_if(renderings_, is_begun);
+  if (begun == renderings_.end() && !budget_.memory.can_hold(size.content))
     return pause(one,
                  {refusal_kind::overloaded, 1'000, "too many responses of this node are waiting to be read"},
                  loop_.now());
   one.refused_since = {};
   one.until = std::max(one.until, result.revision);
+  if (size.total() >= large_answer_bytes) {
+    one.now = state::rendering;
+    return begun != renderings_.end() ? begun->waiting.push_back(id_of(one)) : render_aside(one, result);
+  }
   one.now = state::writing;
   const auto sink = one.sink; // it may cancel the watch
   sink->on_update(id_of(one), update_of(one, result));
+}
+
+void watch_streams::render_aside(stream& one, const watch_result& result) {
+  const auto& sink = *one.sink;
+  const auto job = renderings_.insert(renderings_.end(),
+                                      {{result.events, typeid(sink), sink.form(), nullptr}, {id_of(one)}});
+  const auto text = std::make_shared<std::string>();
+  aside_([text, sink = one.sink, events = result.events] { *text = sink->render(*events); },
+         [this, job, text, charge = budget_.charge(size_of(result).content)] {
+           end_rendering(job, std::move(*text));
+         });
+}
+
+void watch_streams::end_rendering(std::list<rendering>::iterator job, std::string&& text) {
+  auto ended = std::move(*job);
+  renderings_.erase(job);
+  ended.text.bytes = budget_.share(std::move(text));
+  remember(ended.text);
+  const auto bytes = ended.text.bytes;
+  for (const auto id : ended.waiting) {
+    auto step = [this, id, bytes, revisions = ended.text.events->size()] {
+      auto* one = find(id);
+      if (one == nullptr) return;
+      one->now = state::writing;
+      const auto sink = one->sink; // it may cancel the watch
+      sink->on_update(id, {one->until, bytes, revisions});
+    };
+    budget_.turns.admits(bytes->size()) ? step() : budget_.turns.defer(bytes->size(), std::move(step));
+  }
 }
 
 void watch_streams::pause(stream& one, const refusal& why, clock::time_point now) {
@@ -132,19 +181,21 @@ watch_update watch_streams::update_of(const stream& one, const watch_result& res
   const auto& sink = *one.sink;
   auto bytes = find_rendered(sink, result);
   if (!bytes) {
-    if (rendered_.size() >= rendered_max || rendered_bytes_ >= rendered_bytes_max) forget_rendered();
     bytes = budget_.share(sink.render(*result.events));
-    rendered_bytes_ += bytes->size();
-    rendered_.push_back({result.events, typeid(sink), sink.form(), bytes});
+    remember({result.events, typeid(sink), sink.form(), bytes});
   }
   return {one.until, std::move(bytes), result.events->size()};
 }
 
 shared_bytes watch_streams::find_rendered(const watch_sink& sink, const watch_result& result) const {
-  const auto found = std::ranges::find_if(rendered_, [&](const rendered& known) {
-    return known.events == result.events && known.sink_class == typeid(sink) && known.form == sink.form();
-  });
+  const auto found = std::ranges::find_if(rendered_, [&](const auto& one) { return one.fits(sink, result); });
   return found == rendered_.end() ? nullptr : found->bytes;
+}
+
+void watch_streams::remember(const rendered& text) {
+  if (rendered_.size() >= rendered_max || rendered_bytes_ >= rendered_bytes_max) forget_rendered();
+  rendered_bytes_ += text.bytes->size();
+  rendered_.push_back(text);
 }
 
 void watch_streams::forget_rendered() {

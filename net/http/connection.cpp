@@ -232,6 +232,8 @@ void http_connection::dispatch() {
   }
   ++counters.in_flight;
   order_.started(!is_safe(request.method));
+  if (pipeline_.size() > 1 && is_safe(request.method) && request.body.empty())
+    next.again = std::make_unique<http_request>(request);
   shared_.handler.on_request(std::move(request), token);
 }
 
@@ -287,11 +289,32 @@ void http_connection::refuse_parse_error(error_code ec) {
 
 void http_connection::complete(std::uint64_t sequence, http_response&& response) {
   auto& done = slot_of(sequence);
+  if (done.again && sequence != front_sequence_ && response.body.size() > memory_budget::small_answer &&
+      unwritten_bytes_ >= shared_.limits.unwritten_bytes_max) {
+    done.dropped_bytes = response.body.size();
+    ++dropped_;
+    return;
+  }
   order_.answered();
   respond(done, std::move(response));
   done.counted = true;
   count_unwritten(done.response.body.size());
   flush_soon();
+}
+
+void http_connection::repeat_dropped() {
+  auto expected = unwritten_bytes_;
+  for (std::size_t place = 0; dropped_ > 0 && place < pipeline_.size(); ++place) {
+    auto& one = pipeline_[place];
+    if (one.ready || one.dropped_bytes == 0) continue;
+    if (place > 0 && expected >= shared_.limits.unwritten_bytes_max) return;
+    expected += one.dropped_bytes;
+    const auto request = std::move(one.again);
+    if (!request) continue; // It runs already.
+    --dropped_;
+    ++shared_.counters.in_flight;
+    shared_.handler.on_request(std::move(*request), {id(), front_sequence_ + place});
+  }
 }
 
 void http_connection::flush_soon() {
@@ -366,6 +389,7 @@ void http_connection::on_written(error_code ec) {
   if (streaming()) return on_part_written();
   if (ends_after_stream_ || (pipeline_.empty() && reads_no_more())) return linger();
   if (pipeline_.empty() && !parser()) read_deadline_ = clock::now() + shared_.limits.idle_timeout;
+  repeat_dropped();
   parse();
 }
 

@@ -4,6 +4,8 @@
 // are ready in one call. A response that is a stream stays at the front of the pipeline until it ends.
 // Only requests with safe methods run in parallel (RFC 9112, section 9.3.2): any other waits for the
 // responses to those before it, and those behind it wait for its own.
+// A large response that finds no room behind earlier ones is dropped, and its request runs again once there
+// is room. So a client that does not read holds little memory.
 // Includes Asio, so only the sources in net/http may include this header.
 
 #include "net/frontend/request_order.hpp"
@@ -91,6 +93,9 @@ private:
     std::optional<std::uint64_t> resumed_event; ///< http_handler::resumed_event
     std::string cors_origin;                    ///< request_parser::cors_origin
     http_response response;                     ///< of a stream: the body is the next part
+    std::unique_ptr<http_request>
+        again;                     ///< a copy of a safe request that was behind others, until it is repeated
+    std::size_t dropped_bytes = 0; ///< of its first response, if that was dropped
   };
 
   template <class Phase>
@@ -135,6 +140,8 @@ private:
   slot& slot_of(std::uint64_t sequence) {
     return pipeline_[static_cast<std::size_t>(sequence - front_sequence_)];
   }
+  /// Starts the requests again whose responses were dropped, as far as those have room now.
+  void repeat_dropped();
   void flush_soon();
   void flush();
   void gather();
@@ -171,6 +178,7 @@ private:
 
   std::size_t unwritten_bytes_ = 0; ///< response bodies in the pipeline and in the current write
   std::size_t writing_bytes_ = 0;   ///< response bodies in the current write
+  std::size_t dropped_ = 0;         ///< requests that wait to be repeated
   gathered_write output_;
   std::optional<pending_write> writing_;
 

@@ -67,6 +67,27 @@ void connection::handshake(std::function<void(error_code)> done) {
   });
 }
 
+void connection::write_slice(const std::shared_ptr<long_write>& open) {
+  std::size_t bytes = 0;
+  for (open->slice.clear(); !open->rest.empty() && bytes < loop_turns::turn_bytes;) {
+    const auto part = boost::asio::buffer(open->rest.front() + open->offset, loop_turns::turn_bytes - bytes);
+    open->slice.push_back(part);
+    bytes += part.size();
+    open->offset += part.size();
+    if (open->offset < open->rest.front().size()) continue;
+    open->rest = open->rest.subspan(1);
+    open->offset = 0;
+  }
+  auto step = [this, open] {
+    write_now(open->slice, [this, open](error_code ec, std::size_t) {
+      if (!ec && closed_) ec = boost::asio::error::operation_aborted;
+      ec || open->rest.empty() ? open->done(ec, 0) : write_slice(open);
+    });
+  };
+  auto& turns = owner_.budget_->turns;
+  turns.admits(bytes) ? step() : turns.defer(bytes, std::move(step));
+}
+
 void connection::acknowledge_now() {
   const int on = 1;
   // If it fails, the acknowledgement only comes later.

@@ -105,12 +105,13 @@ protected:
       socket_.read_some(boost::asio::buffer(&peeked_, 1), std::forward<Handler>(done), true);
   }
   /// Writes all bytes. No buffer may be empty. With TLS each takes at least one record and one system call.
+  /// Unless they are few, they take turns with those of other connections (net/transport/loop_turns.hpp).
   template <class Handler>
   void write(std::span<const boost::asio::const_buffer> buffers, Handler&& done) {
-    if (tls_)
-      tls_->write(buffers, std::forward<Handler>(done));
+    if (boost::asio::buffer_size(buffers) <= loop_turns::small_bytes)
+      write_now(buffers, std::forward<Handler>(done));
     else
-      socket_.write(buffers, std::forward<Handler>(done));
+      write_slice(std::make_shared<long_write>(long_write{buffers, std::forward<Handler>(done)}));
   }
   /// Makes TCP acknowledge the received bytes at once, and not with the next answer. Costs one system call.
   void acknowledge_now();
@@ -142,6 +143,22 @@ protected:
 
 private:
   friend class listener;
+
+  struct long_write {
+    std::span<const boost::asio::const_buffer> rest;
+    std::function<void(error_code, std::size_t)> done;
+    std::size_t offset = 0;                            ///< in the first buffer of `rest`
+    std::vector<boost::asio::const_buffer> slice = {}; ///< is being written, and comes before `rest`
+  };
+
+  template <class Handler>
+  void write_now(std::span<const boost::asio::const_buffer> buffers, Handler&& done) {
+    if (tls_)
+      tls_->write(buffers, std::forward<Handler>(done));
+    else
+      socket_.write(buffers, std::forward<Handler>(done));
+  }
+  void write_slice(const std::shared_ptr<long_write>& open);
 
   listener& owner_;
   client_socket socket_;

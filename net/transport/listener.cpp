@@ -253,17 +253,21 @@ void listener::poll() {
   sockets_->epoll.async_wait(readable, [this, self = shared_from_this()](error_code ec) {
     if (closed_) return;
     if (ec) throw boost::system::system_error{ec, "waiting for connections"};
-    auto& events = sockets_->events;
-    const int count = ::epoll_wait(sockets_->epoll.native_handle(), events.data(), polled_events_max, 0);
-    for (const auto& event : std::span{events}.first(static_cast<std::size_t>(std::max(count, 0)))) {
-      // A handler may close any connection. The copy keeps its own alive.
-      const auto id = std::bit_cast<connection_id>(std::uint64_t{event.data.u64});
-      if (!find(id)) continue;
-      const std::shared_ptr kept{table_[id.slot].open};
-      kept->socket_.on_events(event.events);
-    }
+    budget_->turns.timed([this] { pass_on_events(); });
     if (!closed_) poll();
   });
+}
+
+void listener::pass_on_events() {
+  auto& events = sockets_->events;
+  const int count = ::epoll_wait(sockets_->epoll.native_handle(), events.data(), polled_events_max, 0);
+  for (const auto& event : std::span{events}.first(static_cast<std::size_t>(std::max(count, 0)))) {
+    // A handler may close any connection. The copy keeps its own alive.
+    const auto id = std::bit_cast<connection_id>(std::uint64_t{event.data.u64});
+    if (!find(id)) continue;
+    const std::shared_ptr kept{table_[id.slot].open};
+    kept->socket_.on_events(event.events);
+  }
 }
 
 void listener::proceed_later(std::shared_ptr<connection> waiting) {
@@ -271,10 +275,12 @@ void listener::proceed_later(std::shared_ptr<connection> waiting) {
   if (to_proceed_.size() > 1) return;
   asio::post(sockets_->context, [this, self = shared_from_this()] {
     proceeding_.swap(to_proceed_);
-    for (const auto& each : proceeding_) {
-      each->proceeds_later_ = false;
-      if (!each->closed()) each->proceed();
-    }
+    budget_->turns.timed([this] {
+      for (const auto& each : proceeding_) {
+        each->proceeds_later_ = false;
+        if (!each->closed()) each->proceed();
+      }
+    });
     proceeding_.clear();
   });
 }

@@ -132,6 +132,7 @@ private:
   /// Waits for epoll events and passes them to the connections' sockets, again and again until close(). Does
   /// not block.
   void poll();
+  void pass_on_events();
   /// Queues the connection for connection::proceed(). One posted handler serves all that are queued, and
   /// skips those that have closed.
   void proceed_later(std::shared_ptr<connection> waiting);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "config/limit_settings.hpp"
+#include "net/transport/loop_turns.hpp"
 #include "net/transport/memory_budget.hpp"
 
 #include <memory>
@@ -19,6 +20,7 @@ struct node_budget : std::enable_shared_from_this<node_budget> {
   std::size_t in_flight_max = config::default_limits.requests_in_flight; ///< requests without an answer
   std::size_t connections_max = config::default_limits.connections;
   std::size_t connections = 0; ///< open
+  loop_turns turns = {};
 
   /// Adds the bytes to `memory.used`, even beyond the limit, until the last copy of the result is destroyed.
   std::shared_ptr<const void> charge(std::size_t bytes) {

@@ -11,14 +11,35 @@ namespace troupe::storage {
 
 namespace {
 
-const access_role& admin_role() {
+/// All users of a role share its keys.
+struct known_role : access_role {
+  explicit known_role(access_role defined)
+      : access_role(std::move(defined)), readable(shared(readable_ranges(*this))),
+        writable(shared(writable_ranges(*this))) {}
+
+  static granted_keys::shared_ranges shared(std::vector<key_ranges::range> ranges) {
+    return std::make_shared<const key_ranges>(key_ranges::union_of(std::move(ranges)));
+  }
+  void grant_to(access_rights& rights) const {
+    rights.read.add(readable);
+    rights.write.add(writable);
+    rights.cluster.insert(rights.cluster.end(), cluster.begin(), cluster.end());
+  }
+
+  granted_keys::shared_ranges readable;
+  granted_keys::shared_ranges writable;
+};
+
+const known_role& admin_role() {
   using enum permission;
-  static const access_role role{std::string{admin_name}, {""}, {""}, {monitor, members, snapshots, users}};
+  static const known_role role{{std::string{admin_name}, {""}, {""}, {monitor, members, snapshots, users}}};
   return role;
 }
 
 [[gnu::noinline]] access_rights rights_of_admin() {
-  return {{}, {}, key_ranges{admin_role().read}, key_ranges{admin_role().write}, admin_role().cluster};
+  access_rights rights;
+  admin_role().grant_to(rights);
+  return rights;
 }
 
 const access_rights& all_rights() {
@@ -84,7 +105,7 @@ struct sorted_rows {
 };
 
 struct access_rows {
-  sorted_rows<access_role> roles;
+  sorted_rows<known_role> roles;
   sorted_rows<known_user> users;
   sorted_rows<known_token> tokens;
   std::vector<const known_user*> users_by_id; ///< as of the last index_users()
@@ -109,23 +130,20 @@ struct access_rows {
     tokens.put({std::move(token), owner});
   }
 
-  const access_role* role(std::string_view name) const {
+  const known_role* role(std::string_view name) const {
     return name == admin_name ? &admin_role() : roles.find(name);
   }
 
   /// Stores the user with the rights that its roles give now. False if one of them does not exist.
   bool store(access_user user) {
-    access_role sum;
+    access_rights rights{user.id, user.name, {}, {}, {}};
     for (auto& name : user.roles) {
       const auto* one = role(name);
       if (!one) return false;
-      add_role(sum, *one);
+      one->grant_to(rights);
     }
     auto& all = all_rights();
-    users.put({user,
-               {user.id, user.name, key_ranges::union_of(std::move(sum.read_ranges)),
-                key_ranges::union_of(std::move(sum.write_ranges)), sum.cluster},
-               {user.id, user.name, all.read, all.write, all.cluster}});
+    users.put({user, std::move(rights), {user.id, user.name, all.read, all.write, all.cluster}});
     return true;
   }
 
@@ -139,7 +157,7 @@ struct access_rows {
   }
 
   outcome apply(const access_role& changed, index_t) {
-    roles.put(changed);
+    roles.put(known_role{changed});
     if (roles.rows.size() > limits::roles_max) return outcome::access_full;
     for (auto& user : std::vector{users.rows})
       if (user->has_role(changed.name)) store(*user);
@@ -243,7 +261,7 @@ struct access_rows {
           apply(edit_user{edit_user::action::revoke, user->name, edit.name}, entry);
       return apply(remove_role{edit.name}, entry);
     }
-    auto changed = *known;
+    access_role changed = *known;
     const bool had = set_role_keys(changed, edit.keys, edit.what == grant_read || edit.what == grant_both,
                                    edit.what == grant_write || edit.what == grant_both);
     if (edit.what == revoke && !had) return outcome::keys_not_granted;
@@ -277,7 +295,7 @@ struct access_rows {
 
   bool load(access_role&& one, index_t) {
     if (!users.rows.empty() || !roles.follows_all(one.name) || !validate({one})) return false;
-    roles.put(std::move(one));
+    roles.put(known_role{std::move(one)});
     return true;
   }
   bool load(access_user&& one, index_t version) {
@@ -395,7 +413,7 @@ std::size_t access_table::items() const {
 
 access_table::item access_table::item_at(std::size_t place) const {
   auto& c = now();
-  if (place < c.roles.rows.size()) return *c.roles.rows[place];
+  if (place < c.roles.rows.size()) return static_cast<const access_role&>(*c.roles.rows[place]);
   place -= c.roles.rows.size();
   if (place < c.users.rows.size()) return static_cast<const access_user&>(*c.users.rows[place]);
   return static_cast<const add_token&>(*c.tokens.rows[place - c.users.rows.size()]);

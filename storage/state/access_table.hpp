@@ -4,7 +4,7 @@
 
 #include "base/feature_level.hpp"
 #include "command/access.hpp"
-#include "command/key_ranges.hpp"
+#include "command/granted_keys.hpp"
 #include "command/outcome.hpp"
 
 #include <map>
@@ -16,8 +16,8 @@ namespace troupe::storage {
 struct access_rights {
   user_id user;     ///< 0: a member, or an anonymous caller while access control is off
   std::string name; ///< of the user
-  key_ranges read;
-  key_ranges write;
+  granted_keys read;
+  granted_keys write;
   std::vector<permission> cluster;
 
   bool has(permission p) const;
@@ -34,7 +34,7 @@ struct access_user {
 };
 
 /// A value that is cheap to copy: copies share their content, which never changes, so they may go to other
-/// threads. A change takes time in proportion to the size of the table. Pointers that the functions return
+/// threads. A change takes time in proportion to items(). Pointers that the functions return
 /// are valid until this copy is changed or destroyed.
 class access_table {
 public:

@@ -25,10 +25,20 @@ void change_feed::add(index_t index, revision_t revision, std::string_view key, 
   while (records_.size() > records_allowed || bytes_ > records_allowed * (bytes_max / records_max)) {
     // The remaining records of that entry are skipped from now on, and removed later.
     floor_ = records_.front().index;
+    if (unindexed_.empty() || !unindexed_.contains(records_.front().key.view())) indexed_floor_ = floor_;
     revision_floor_ = records_.front().revision;
     bytes_ -= charge(records_.front());
     records_.pop_front();
   }
+}
+
+void change_feed::use(const collection_table& collections) {
+  std::vector<std::string> prefixes;
+  for (const auto& row : collections.rows())
+    if (!row->settings.index) prefixes.push_back(row->settings.prefix);
+  unindexed_ = key_ranges{std::move(prefixes)};
+  collections_version_ = collections.version();
+  indexed_floor_ = floor_;
 }
 
 void change_feed::add_drop(index_t index, const std::string& prefix) {

@@ -6,6 +6,7 @@
 // It stores keys without values: 40 bytes per change, and the bytes of keys longer than 23. Not thread-safe.
 
 #include "base/ids.hpp"
+#include "command/collection_table.hpp"
 #include "storage/state/key_space_key.hpp"
 
 #include <cstddef>
@@ -34,7 +35,7 @@ public:
 
   /// Contains no changes of entries up to `begin`, after which the key space had this revision.
   explicit change_feed(index_t begin = {}, revision_t revision = {})
-      : begin_(begin), floor_(begin), revision_floor_(revision) {}
+      : begin_(begin), floor_(begin), indexed_floor_(begin), revision_floor_(revision) {}
 
   /// Beyond so many keys both bounds grow in proportion, as the time to build an index does. The changes
   /// during a build must fit, or it begins again without end.
@@ -42,6 +43,12 @@ public:
 
   /// Neither the index nor the revision may decrease. `keys`: how many the key space has.
   void add(index_t index, revision_t revision, std::string_view key, std::size_t keys = 0);
+
+  /// Call it when the collections have changed.
+  void use(const collection_table& collections);
+  index_t collections_version() const { return collections_version_; }
+  /// The keys of the collections that are not indexed.
+  const key_ranges& unindexed() const { return unindexed_; }
 
   /// The keys with this prefix no longer take the vectors of the cluster's model from clients.
   void add_drop(index_t index, const std::string& prefix);
@@ -52,6 +59,8 @@ public:
   index_t begin() const { return begin_; }
   /// Every change after this index is in the feed.
   index_t floor() const { return floor_; }
+  /// So is every change after this one, apart from those of unindexed().
+  index_t indexed_floor() const { return indexed_floor_; }
   using position = std::deque<record>::const_iterator;
   /// The first change after this index. Valid until the next add.
   position first_after(index_t after) const;
@@ -71,7 +80,10 @@ private:
   std::size_t bytes_ = 0;
   index_t begin_;
   index_t floor_;
+  index_t indexed_floor_;
   revision_t revision_floor_;
+  key_ranges unindexed_;
+  index_t collections_version_;
 };
 
 } // namespace troupe::storage

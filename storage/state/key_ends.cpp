@@ -88,7 +88,7 @@ std::vector<std::string> key_ends::keys_of(lease_id id, std::string_view after, 
   return keys;
 }
 
-bool key_ends::keys_are_within(lease_id id, const key_ranges& ranges) const {
+bool key_ends::keys_are_within(lease_id id, const granted_keys& ranges) const {
   end_probe from{end_mark::with(id), {}};
   do {
     const auto place = index_->keys.lower_bound(from);

@@ -5,8 +5,8 @@
 //
 // One ordered set serves both: an end is a number, and those of leases follow all times.
 
+#include "command/granted_keys.hpp"
 #include "command/key_end.hpp"
-#include "command/key_ranges.hpp"
 #include "storage/state/end_mark.hpp"
 
 #include <cstdint>
@@ -64,7 +64,7 @@ public:
   /// The keys that hang on a lease, in byte order, behind `after`.
   std::vector<std::string> keys_of(lease_id id, std::string_view after, std::size_t limit) const;
   /// Whether all keys of a lease are among these. Looks at one key for each range.
-  bool keys_are_within(lease_id id, const key_ranges& ranges) const;
+  bool keys_are_within(lease_id id, const granted_keys& ranges) const;
   /// The earliest end that is a time, in milliseconds of log time; nothing if no key has one.
   std::optional<std::int64_t> earliest() const;
 

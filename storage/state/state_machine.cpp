@@ -104,7 +104,7 @@ std::vector<lease_change> state_machine::describe_leases() const {
 std::vector<lease_change> state_machine::drain_lease_changes() {
   return parts_->keys->ends().drain_changes();
 }
-bool state_machine::has_keys_within(lease_id id, const key_ranges& keys) const {
+bool state_machine::has_keys_within(lease_id id, const granted_keys& keys) const {
   return parts_->keys->ends().keys_are_within(id, keys);
 }
 bool state_machine::may_use(lease_id id, const access_rights& rights) const {

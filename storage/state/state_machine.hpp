@@ -109,7 +109,7 @@ public:
   /// The leases that were granted, changed and ended since the last call.
   std::vector<lease_change> drain_lease_changes();
   /// Whether all keys of the lease are among these.
-  bool has_keys_within(lease_id id, const key_ranges& keys) const;
+  bool has_keys_within(lease_id id, const granted_keys& keys) const;
   /// Whether the lease exists, and a caller may renew it and attach keys to it.
   bool may_use(lease_id id, const access_rights& rights) const;
 
@@ -121,7 +121,9 @@ public:
   /// loaded (storage/state/change_feed.hpp). A position above applied() gives an empty batch that is not
   /// `complete`. A `changes_max` of 0 asks for the position alone: `upto` is applied(), and there are no
   /// items.
-  change_batch changes_after(feed_position after, std::size_t changes_max) const;
+  /// If `settled` is the version of the collections, the keys of those that are not indexed are left out, and
+  /// however many of them have changed, the caller is not `behind` for that.
+  change_batch changes_after(feed_position after, std::size_t changes_max, index_t settled = {}) const;
   /// The newest value of a key with its stored embedding.
   key_change current(std::string_view key) const;
   /// About `bytes_max` bytes of values, and at least one if there is one.

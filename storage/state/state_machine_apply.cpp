@@ -181,7 +181,9 @@ struct state_parts::executor {
 };
 
 command_result state_parts::execute(command& c, const access_rights& rights) {
-  return std::visit(executor{*this, rights, c.author}, c.body);
+  auto result = std::visit(executor{*this, rights, c.author}, c.body);
+  if (const auto& now = embedding->collections(); now.version() != feed.collections_version()) feed.use(now);
+  return result;
 }
 
 command_result state_parts::apply(const access_change& changed, caller_id author) {

@@ -32,10 +32,12 @@ key_change state_machine::current(std::string_view key) const {
   return parts_->current(key);
 }
 
-change_batch state_machine::changes_after(feed_position after, std::size_t changes_max) const {
+change_batch state_machine::changes_after(feed_position after, std::size_t changes_max,
+                                          index_t settled) const {
   change_batch batch;
   auto& feed = parts_->feed;
-  batch.behind = after.index < feed.floor() && changes_max != 0;
+  const bool skips = settled && settled == collections().version() && settled == feed.collections_version();
+  batch.behind = after.index < (skips ? feed.indexed_floor() : feed.floor()) && changes_max != 0;
   batch.is_of_snapshot = batch.behind && after.index < feed.begin();
   batch.upto = after.index;
   batch.revision = revision();
@@ -51,14 +53,15 @@ change_batch state_machine::changes_after(feed_position after, std::size_t chang
   batch.complete = true;
   batch.upto = applied();
   if (changes_max == 0 || batch.behind) return batch;
-  const auto first = feed.first_after(after.index) + static_cast<std::ptrdiff_t>(after.changes);
-  const auto end = std::cmp_less(changes_max, feed.end() - first)
-                       ? first + static_cast<std::ptrdiff_t>(changes_max)
-                       : feed.end();
+  // A place within an entry means nothing once the feed has dropped some changes of that entry.
+  auto end = feed.first_after(after.index) +
+             static_cast<std::ptrdiff_t>(after.index < feed.floor() ? 0 : after.changes);
   std::vector<std::string_view> changed;
-  changed.reserve(static_cast<std::size_t>(end - first));
-  for (auto next = first; next != end; ++next)
-    changed.push_back(next->key.view());
+  changed.reserve(std::min(changes_max, static_cast<std::size_t>(feed.end() - end)));
+  for (; end != feed.end() && changed.size() < changes_max; ++end)
+    if (!skips || !feed.unindexed().contains(end->key.view())) changed.push_back(end->key.view());
+  batch.behind = end != feed.end() && end->index <= feed.floor();
+  if (batch.behind) return batch;
   std::ranges::sort(changed);
   changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
   batch.items.reserve(changed.size());

@@ -104,11 +104,13 @@ private:
     sum_ += work::of_write;
     if (has_model_ && has_state()) sum_ += work_times(state_->keys->keys(), work::of_write);
   }
-  /// It may visit every lease with its keys. A login, which is frequent, changes nobody's permissions.
+  /// It may visit every user, and every lease with its keys. A login, which is frequent, changes nobody's
+  /// permissions.
   void add(const access_change& change) {
     sum_ += work::of_count;
     if (!std::holds_alternative<add_token>(change.what) && has_state())
-      sum_ += work_times(state_->keys->ends().bytes(), work::of_parsed_byte);
+      sum_ += work_times(state_->access.items(), work::of_write) +
+              work_times(state_->keys->ends().bytes(), work::of_parsed_byte);
   }
   void add(const one_of<open_session, close_session, compact_history, set_memory_alarm, hold_feature_level,
                         grant_lease, skip_to_revision, set_archive> auto&) {

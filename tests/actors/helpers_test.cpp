@@ -20,7 +20,7 @@ pending_write write_of(std::size_t bytes) {
 }
 
 TEST(pending_writes, numbers_grow_and_are_never_reused) {
-  pending_writes p{10, 1'000};
+  pending_writes p;
   auto first = p.add(write_of(1), {});
   auto second = p.add(write_of(2), {});
   ASSERT_TRUE(first && second);
@@ -32,7 +32,7 @@ TEST(pending_writes, numbers_grow_and_are_never_reused) {
 
 TEST(pending_writes, numbers_say_from_where_on_an_entry_can_stand_in_the_log) {
   constexpr auto step = proposal_number::entries_per_step;
-  pending_writes p{10, 1'000};
+  pending_writes p;
   auto first = *p.add(write_of(1), index_t{3 * step + 5});
   EXPECT_EQ(proposal_number::index_before(first), index_t{3 * step});
   auto second = *p.add(write_of(1), index_t{9 * step});
@@ -44,7 +44,7 @@ TEST(pending_writes, numbers_say_from_where_on_an_entry_can_stand_in_the_log) {
 
 TEST(pending_writes, numbers_are_used_again_only_if_they_are_in_no_log) {
   constexpr auto step = proposal_number::entries_per_step;
-  pending_writes p{10, 1'000};
+  pending_writes p;
   // As after a million refused writes: the numbers have run ahead of the log.
   auto unresolved = *p.add(write_of(1), {});
   p.find(unresolved)->unresolved_attempts = 1;
@@ -59,7 +59,7 @@ TEST(pending_writes, numbers_are_used_again_only_if_they_are_in_no_log) {
 
 TEST(pending_writes, numbers_that_the_cluster_has_forgotten_are_given_up_under_load) {
   constexpr auto step = proposal_number::entries_per_step;
-  pending_writes p{10, 1'000};
+  pending_writes p;
   auto old = *p.add(write_of(1), {});
   EXPECT_EQ(p.add(write_of(1), index_t{9 * step}), old + 1) << "one is outstanding";
   p.renew_numbers();
@@ -69,7 +69,7 @@ TEST(pending_writes, numbers_that_the_cluster_has_forgotten_are_given_up_under_l
 }
 
 TEST(pending_writes, a_write_is_removed_once) {
-  pending_writes p{10, 1'000};
+  pending_writes p;
   auto n = *p.add(write_of(5), {});
   ASSERT_NE(p.find(n), nullptr);
   EXPECT_EQ(p.remove(n)->id, 5u);
@@ -77,35 +77,8 @@ TEST(pending_writes, a_write_is_removed_once) {
   EXPECT_EQ(p.find(n), nullptr);
 }
 
-TEST(pending_writes, count_is_bounded) {
-  pending_writes p{2, 1'000};
-  auto n = *p.add(write_of(1), {});
-  EXPECT_TRUE(p.add(write_of(1), {}));
-  EXPECT_FALSE(p.add(write_of(1), {}));
-  p.remove(n);
-  EXPECT_TRUE(p.add(write_of(1), {}));
-}
-
-TEST(pending_writes, bytes_are_bounded_and_freed) {
-  pending_writes p{10, 100};
-  auto n = *p.add(write_of(60), {});
-  EXPECT_FALSE(p.add(write_of(41), {}));
-  EXPECT_TRUE(p.add(write_of(40), {}));
-  p.remove(n);
-  EXPECT_TRUE(p.add(write_of(60), {}));
-  EXPECT_TRUE(p.remove_overdue(50).empty());
-  EXPECT_EQ(p.remove_overdue(1'050).size(), 2u);
-  EXPECT_TRUE(p.add(write_of(100), {}));
-}
-
-TEST(pending_writes, one_write_above_the_bound_is_accepted_alone) {
-  pending_writes p{10, 100};
-  EXPECT_TRUE(p.add(write_of(500), {}));
-  EXPECT_FALSE(p.add(write_of(1), {}));
-}
-
 TEST(pending_writes, waiting_writes_come_in_order) {
-  pending_writes p{1'000, 100'000};
+  pending_writes p;
   std::vector<std::uint64_t> expected;
   for (int i = 0; i < 500; ++i)
     expected.push_back(*p.add(write_of(1), {}));
@@ -115,7 +88,7 @@ TEST(pending_writes, waiting_writes_come_in_order) {
 }
 
 TEST(pending_writes, without_their_leader_all_wait_again) {
-  pending_writes p{10, 1'000};
+  pending_writes p;
   auto first = *p.add(write_of(1), {});
   auto second = *p.add(write_of(2), {});
   p.find(first)->state = pending_write::phase::forwarded;
@@ -126,7 +99,7 @@ TEST(pending_writes, without_their_leader_all_wait_again) {
 }
 
 TEST(pending_writes, what_was_never_sent_is_certainly_not_applied) {
-  pending_writes p{10, 1'000};
+  pending_writes p;
   p.add(write_of(1), {});
   EXPECT_TRUE(p.remove_overdue(50).empty());
   EXPECT_TRUE(p.remove_overdue(149).empty());
@@ -137,7 +110,7 @@ TEST(pending_writes, what_was_never_sent_is_certainly_not_applied) {
 }
 
 TEST(pending_writes, what_was_once_sent_is_unknown_at_its_deadline) {
-  pending_writes p{10, 1'000};
+  pending_writes p;
   auto n = *p.add(write_of(1), {});
   p.find(n)->unresolved_attempts = 1;
   p.find(n)->state = pending_write::phase::forwarded;

@@ -12,6 +12,11 @@
 namespace troupe::test::index_gate_tests {
 namespace {
 
+void run(index_gate& gate) {
+  while (const auto action = gate.next_action())
+    action();
+}
+
 /// Notes what happens: "a" begins, "a!" begins as a slow search, "a+" gets a turn and "a-" is refused one.
 class index_gate_test : public testing::Test {
 protected:
@@ -21,20 +26,22 @@ protected:
     const auto begin = [this, name](index_gate::reader reader, bool is_slow) {
       readers[name] = reader;
       note(name + (is_slow ? "!" : ""));
-      return true;
     };
     gate.add_search({begin, [this, name] { return !unwanted.contains(name); },
                      [this, name] { note(name + " expires"); }, [parts] { return parts; }});
+    run(gate);
   }
   void save(const std::string& name) {
     readers[name] = gate.add_saver([this, name] { return !unwanted.contains(name); });
   }
   void change(const part_set& parts = part_set::all()) {
     gate.change([this] { note("change"); }, [parts] { return parts; });
+    run(gate);
   }
   void rearrange(const part_set& touched) {
     gate.rearrange([this] { note("rearrange"); },
                    [touched](const part_set& read) { return !read.overlaps(touched); });
+    run(gate);
   }
   /// Queues a change that continues on another thread until end() is called.
   void write(const std::string& name, const part_set& parts) {
@@ -43,13 +50,21 @@ protected:
       note(name);
     };
     gate.change(begin, [parts] { return parts; });
+    run(gate);
   }
   void next_turn(const std::string& name) {
     gate.next_turn(readers.at(name), [this, name](bool goes_on) { note(name + (goes_on ? "+" : "-")); });
+    run(gate);
   }
-  void end(const std::string& name) { gate.end(readers.at(name)); }
+  void end(const std::string& name) {
+    gate.end(readers.at(name));
+    run(gate);
+  }
   void note(const std::string& event) { events += (events.empty() ? "" : " ") + event; }
-  std::string happened() { return std::exchange(events, {}); }
+  std::string happened() {
+    run(gate);
+    return std::exchange(events, {});
+  }
 
   index_gate gate{1};
   std::map<std::string, index_gate::reader> readers;
@@ -265,7 +280,6 @@ public:
       searches_.emplace(reader, parts);
       EXPECT_LE(searches_.size(), threads * (1 + index_gate::slow_per_thread));
       running_.push_back({reader, turns});
-      return true;
     };
     gate_.add_search({begin, [] { return true; }, {}, [parts] { return parts; }});
   }
@@ -294,6 +308,7 @@ public:
   }
   /// Ends a random running turn. Returns false if there is none.
   bool end_a_turn() {
+    run(gate_);
     if (running_.empty()) return false;
     std::swap(running_[below(running_.size())], running_.back());
     const auto one = running_.back();

@@ -15,7 +15,7 @@ namespace {
 using ::testing::HasSubstr;
 constexpr auto percent = fake_memory::percent;
 /// The size of a value that is too large for the reserve for small writes.
-constexpr auto not_small = pending_writes::small_bytes_max;
+constexpr auto not_small = write_admission::small_bytes_max;
 
 /// A cluster of three nodes whose leader, n1, has a memory limit.
 class memory_limit_test : public testing::Test {
@@ -204,24 +204,6 @@ TEST_F(memory_limit_test, small_puts_overtake_waiting_puts_until_their_reserve_i
   EXPECT_TRUE(is_applied(2) && is_applied(last));
 }
 
-TEST_F(memory_limit_test, pending_small_writes_use_the_reserve_and_do_not_block_a_held_write) {
-  pending_writes pending{100, 1'000};
-  const auto add = [&](std::size_t bytes) {
-    pending_write w;
-    w.command = blob{std::string(bytes, 'c')};
-    return pending.add(w, index_t{1}).value();
-  };
-  pending.set_room({.bytes = 100, .reserve_bytes = 25});
-  const auto first = add(100);
-  const auto held = add(100);
-  const auto small = add(20);
-  EXPECT_THAT(pending.held(), ::testing::ElementsAre(held));
-  pending.remove(first);
-  EXPECT_THAT(pending.release_held(), ::testing::ElementsAre(held));
-  EXPECT_FALSE(pending.find(add(20))->has_room());
-  EXPECT_TRUE(pending.find(small)->has_room());
-}
-
 TEST_F(memory_limit_test, a_large_deletion_overtakes_large_puts_that_wait_for_memory) {
   memory->indexed = 0;
   put(1, 7 * percent);
@@ -235,17 +217,6 @@ TEST_F(memory_limit_test, a_large_deletion_overtakes_large_puts_that_wait_for_me
   apply();
   EXPECT_FALSE(n1.answer_to(2) || n1.answer_to(3));
   EXPECT_TRUE(is_applied(4));
-}
-
-TEST_F(memory_limit_test, queued_writes_may_use_the_budgets_of_both_running_and_held_writes) {
-  pending_writes pending{100, 1'000};
-  pending.set_room({.bytes = 300, .held_bytes = 100});
-  pending_write queued;
-  queued.state = pending_write::phase::queued;
-  queued.command = blob{std::string(100, 'c')};
-  for (int i = 0; i < 4; ++i)
-    EXPECT_TRUE(pending.add(queued, index_t{1}));
-  EXPECT_FALSE(pending.add(queued, index_t{1}));
 }
 
 TEST_F(memory_limit_test, waiting_puts_are_bounded_and_refused_when_memory_becomes_full) {

@@ -17,7 +17,7 @@ protected:
   }
   /// Of a value that may have 8 MiB, so that 32 fill writes_bytes_max. The storage actor estimates each at
   /// once, unless `work` is none.
-  void accept_patches(std::uint64_t count, costly_writes::estimate work = storage::work::of_write) {
+  void accept_patches(std::uint64_t count, std::optional<storage::work_t> work = storage::work::of_write) {
     const command c{{}, {}, transaction{{}, {merge_patch_operation{"k", blob{"{}"}}}, {}}};
     for (auto* node : {&n1, &n2})
       node->ctx.facts.level = levels::rich_transactions;
@@ -190,7 +190,7 @@ TEST_F(raft_writes_test, only_the_bulk_writes_of_congested_keys_wait_for_the_ind
   const auto accept_bulk = [this](std::uint64_t id, const std::string& prefix,
                                   std::uint32_t timeout_ms = 60'000) {
     transaction bulk;
-    for (std::size_t i = 0; i < paced_answers::bulk_operations; ++i)
+    for (std::size_t i = 0; i < write_summary::bulk_operations; ++i)
       bulk.success.push_back(storage::testing::put_of(prefix + std::to_string(i), "v"));
     accept({id, timeout_ms, write_request{encode_command(command_of(bulk))}});
     apply();

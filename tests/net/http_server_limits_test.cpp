@@ -186,6 +186,34 @@ TEST_P(http_server_limits_test, stops_reading_while_responses_are_unwritten) {
   EXPECT_TRUE(eventually([](const server_counters& now) { return now.memory_bytes == 0; }));
 }
 
+TEST_P(http_server_limits_test, repeats_the_requests_whose_responses_found_no_room) {
+  start();
+  http_client client{address()};
+  constexpr std::size_t count = 8;
+  std::string all;
+  for (std::size_t i = 0; i < count; ++i)
+    all += get("/hold" + std::to_string(i));
+  client.send(all);
+  const auto complete = [&](const auto& held) {
+    on_server([&] {
+      for (const auto& one : held)
+        server->complete(one.second, {200, "text/plain", {}, handler.large});
+    });
+  };
+  complete(handler.take(count));
+  for (std::size_t i = 0; i < count; ++i) {
+    if (i > 0) {
+      const auto again = handler.take(1);
+      ASSERT_EQ(again.size(), 1U);
+      EXPECT_EQ(again.front().first, "/hold" + std::to_string(i));
+      complete(again);
+    }
+    EXPECT_LE(counters().memory_bytes, handler.large.size());
+    EXPECT_EQ(client.receive().value().body.size(), handler.large.size());
+  }
+  EXPECT_EQ(counters().in_flight, 0U);
+}
+
 TEST_P(http_server_limits_test, refuses_bodies_and_large_responses_while_the_memory_is_full) {
   budget->memory.max = 6 * 1024 * 1024;
   start();

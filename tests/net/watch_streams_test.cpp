@@ -85,7 +85,7 @@ protected:
   recorded out;
   test::fake_loop loop;
   std::shared_ptr<node_budget> budget = std::make_shared<node_budget>();
-  watch_streams streams{loop, *budget};
+  watch_streams streams{loop, *budget, std::bind_front(&test::fake_loop::offload, &loop)};
 };
 
 TEST_F(watch_streams_test, asks_again_when_the_client_has_taken_the_answer) {
@@ -115,6 +115,27 @@ TEST_F(watch_streams_test, asks_again_when_the_client_has_taken_the_answer) {
   answer(asked.id, quiet(20));
   EXPECT_EQ(last(1), watch_mark_text(revision_t{20}));
   EXPECT_EQ(out.revisions, 1u);
+}
+
+TEST_F(watch_streams_test, large_events_are_rendered_once_and_not_on_the_loop) {
+  const auto large = put_at(11, watch_streams::large_answer_bytes);
+  watch_request wanted;
+  wanted.from = revision_t{11};
+  for (const std::uint64_t client : {1, 2, 3}) {
+    begin(client, large, wanted);
+    EXPECT_EQ(last(client), watch_mark_text(revision_t{10}));
+    taken(client);
+    answer(loop.take().id, large);
+  }
+  streams.cancel(out.ids.at(1));
+  EXPECT_EQ(out.revisions, 0U);
+  ASSERT_EQ(loop.offloaded.size(), 1U);
+  loop.offloaded.front().first();
+  loop.offloaded.front().second();
+  EXPECT_EQ(out.revisions, 2U);
+  EXPECT_EQ(last(2).data(), last(3).data());
+  taken(2);
+  EXPECT_EQ(std::get<watch_request>(loop.take().body).from, revision_t{12});
 }
 
 TEST_F(watch_streams_test, watchers_of_the_same_keys_share_the_text) {

@@ -52,6 +52,21 @@ TEST_F(access_edits, only_a_switch_or_a_change_of_an_administrator_turns_access_
   EXPECT_TRUE(is_on());
 }
 
+TEST_F(access_edits, users_share_the_keys_of_their_roles_which_may_continue_each_other) {
+  make_root();
+  ASSERT_EQ(change(access_role{.name = "low", .read_ranges = {{"", "g"}, {"p", "t"}}}), outcome::applied);
+  ASSERT_EQ(change(access_role{.name = "high", .read_ranges = {{"g", "q"}, {"s", ""}}}), outcome::applied);
+  for (const auto* user : {"ada", "bob"})
+    ASSERT_EQ(change(put_user{user, {{"low"}}}), outcome::applied);
+  ASSERT_EQ(change(put_user{"cy", {{"low", "high"}}}), outcome::applied);
+  ASSERT_EQ(change(switch_access{true}), outcome::applied);
+  EXPECT_EQ(rights_of("ada").read.range_of("a"), rights_of("bob").read.range_of("a"));
+  EXPECT_FALSE(rights_of("ada").read.covers("a", "q"));
+  EXPECT_TRUE(rights_of("cy").read.covers("a", "u"));
+  EXPECT_TRUE(rights_of("cy").read.all());
+  EXPECT_TRUE(rights_of("cy").read.merged()->all());
+}
+
 TEST_F(access_edits, the_initial_token_is_not_revived_when_access_control_was_turned_off) {
   const initial_administrator first{{{{7, 1, 2, 3}}, "admin", "t", 0, 100}};
   EXPECT_EQ(change(first), outcome::applied);

@@ -128,6 +128,25 @@ TEST(changes, begin_at_the_index_of_a_loaded_state) {
   EXPECT_EQ(keys_of(copy.m.changes_after({index_t{2}}, SIZE_MAX)), names{"b"});
 }
 
+TEST(changes, of_collections_without_an_index_neither_reach_a_settled_index_nor_put_it_behind) {
+  driver d;
+  d.apply({{}, {}, raise_feature_level{feature_level_newest}});
+  d.apply({{}, {}, collection_change{"cache", collection_settings{.prefix = "c/", .index = false}}});
+  const auto settled = d.m.collections().version();
+  transaction bulk;
+  for (int key = 0; key < 250; ++key)
+    bulk.success.emplace_back(put_of("c/" + std::to_string(key) + std::string(4'000, 'k'), ""));
+  for (std::size_t bytes = 0; bytes <= change_feed::bytes_max; bytes += 1'000'000)
+    d.apply(command_of(bulk));
+  d.apply(putting("a", "1"));
+  EXPECT_TRUE(d.m.changes_after({settled}, 10).behind);
+  const auto batch = d.m.changes_after({settled}, 10, settled);
+  EXPECT_TRUE(batch.complete && !batch.behind);
+  EXPECT_EQ(keys_of(batch), names{"a"});
+  d.apply({{}, {}, collection_change{"cache", collection_settings{.prefix = "c/"}}});
+  EXPECT_TRUE(d.m.changes_after({settled}, 10, settled).behind);
+}
+
 TEST(change_feed, forgets_the_oldest_when_it_has_too_many) {
   change_feed feed;
   constexpr auto entries = change_feed::records_max / 2;

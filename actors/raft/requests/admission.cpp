@@ -8,6 +8,16 @@ namespace troupe {
 
 namespace {
 
+/// Decodes the command. True also for bytes that are none: nothing is known of them.
+bool could_grow(const blob& command) {
+  bool grows = false;
+  const auto look = [&](const auto& piece) {
+    grows = may_grow(piece);
+    return !grows;
+  };
+  return !decode_in_pieces(command.view(), look) || grows;
+}
+
 bool lacks_memory_for(const raft_context& ctx, const blob& command) {
   return (ctx.memory_is_full() || ctx.memory.is_too_large(command.size())) && could_grow(command);
 }
@@ -39,15 +49,6 @@ bool is_for_operators(const request& r) {
 }
 
 } // namespace
-
-bool could_grow(const blob& command) {
-  bool grows = false;
-  const auto look = [&](const auto& piece) {
-    grows = may_grow(piece);
-    return !grows;
-  };
-  return !decode_in_pieces(command.view(), look) || grows;
-}
 
 std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall& stall, const request& r) {
   if (std::holds_alternative<status_request>(r.body)) return refuse_until_ready(ctx, r);

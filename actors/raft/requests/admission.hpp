@@ -9,9 +9,6 @@
 
 namespace troupe {
 
-/// Decodes the command. True also for bytes that are none: nothing is known of them.
-bool could_grow(const blob& command);
-
 /// The refusal if this node cannot serve the request now: it is not in a cluster yet, is not ready
 /// (readiness.hpp), its disk is full and it has fallen behind, or memory is short and the write could grow
 /// the state. Every node knows the memory alarm from the log, so such a write is refused without asking the

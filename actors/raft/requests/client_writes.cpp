@@ -54,39 +54,6 @@ refusal queued_too_long(const raft_context& ctx) {
   return why;
 }
 
-/// Most commands are puts and deletes of so few bytes that they are light whatever they contain.
-bool is_plain_and_small(std::string_view command) {
-  constexpr std::size_t bytes_max = 2 << 10;
-  return command.size() <= bytes_max && level_needed(command) < levels::range_deletion;
-}
-
-/// What can be told of a write without the state.
-struct write_costs {
-  costly_writes::estimate work = 0;
-  std::size_t computed_bytes = 0; ///< as in pending_write
-};
-
-write_costs costs_of(const raft_context& ctx, std::string_view encoded) {
-  write_costs sum;
-  if (is_plain_and_small(encoded)) return sum;
-  const bool has_model = ctx.facts.has_model || ctx.facts.collections.has_models();
-  decode_in_pieces(encoded, [&, uncounted_bytes = encoded.size()](const command& piece) mutable {
-    const auto work = storage::work_of(piece, std::exchange(uncounted_bytes, 0), has_model);
-    sum.work = sum.work && work ? std::optional{*sum.work + *work} : std::nullopt;
-    if (const auto* t = std::get_if<transaction>(&piece.body))
-      for_each_operation(*t, [&]<class Op>(const Op& op) {
-        if constexpr (computes_value<Op>) sum.computed_bytes += op.value_bytes_max;
-      });
-    return true;
-  });
-  // The storage actor would have to decode it once more, only to find it costly.
-  constexpr std::size_t estimated_bytes_max = 32 << 10;
-  if (!sum.work && encoded.size() > estimated_bytes_max) sum.work = ctx.options.write_work.window;
-  // A transaction that computes more is rolled back.
-  sum.computed_bytes = std::min(sum.computed_bytes, limits::scanned_keys_max * limits::scanned_key_bytes);
-  return sum;
-}
-
 /// The setting belongs to the node, so the state cannot check it.
 std::optional<refusal> why_access_stays_on(const raft_options& options, std::string_view command) {
   if (!has_body<access_change>(command)) return std::nullopt;
@@ -113,8 +80,7 @@ std::size_t shares_of_room(const membership& all, const node_id& self) {
 } // namespace
 
 client_writes::client_writes(raft_context& ctx)
-    : ctx_(ctx), pending_(ctx.options.writes_max, ctx.options.writes_bytes_max),
-      costly_(ctx.options.write_work) {}
+    : ctx_(ctx), admission_(ctx.options.writes_max, ctx.options.writes_bytes_max, ctx.options.write_work) {}
 
 void client_writes::accept(const request& r, const write_request& w, const answer_sink_actor& caller) {
   auto fitted = fitted_command(ctx_, w, r.from.caller);
@@ -128,83 +94,83 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.id = r.id;
   const bool has_author = r.from.caller && ctx_.cluster_level() >= levels::access_control;
   p.command = has_author ? with_author(command.view(), r.from.caller) : std::move(command);
-  const auto [work, computed_bytes] = costs_of(ctx_, w.command.view());
-  p.computed_bytes = computed_bytes;
   p.warnings = w.warnings;
   p.warns_of_vectors = w.checks == checked_vectors::all;
   p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
-  // A write that may make room must not queue behind those that wait for room.
-  p.never_held = pending_.would_hold(p) && !could_grow(p.command);
-  const bool queues = !p.never_held && costly_.must_wait(work, work_on_the_way());
-  if (queues)
-    p.state = pending_write::phase::queued;
+  admission_.set_work_of_peers(backlogs_.charge());
+  auto& cost = p.summary.cost;
+  cost.bytes = p.command.size();
+  // Of a small command, the rest matters only while something is short.
+  if (!is_surely_light(w.command.view()) || paced_.is_congested() || admission_.lacks_memory_for(cost))
+    p.summary = summary_of(p.command.view(), ctx_.facts.has_model || ctx_.facts.collections.has_models(),
+                           ctx_.options.write_work.window);
+  const auto verdict = admission_.add(cost);
+  if (const auto* share = std::get_if<write_admission::share>(&verdict))
+    begin(std::move(p), *share);
+  else if (const auto* ticket = std::get_if<write_admission::ticket>(&verdict))
+    waiting_.emplace(*ticket, std::move(p));
   else
-    p.charge = costly_.charge_of(work);
-  backlogs_.admitted(p.charge);
-  const auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{});
-  if (!number) return ctx_.answers.refuse(caller, r.id, overloaded());
-  if (queues)
-    costly_.add(*number, work);
-  else
-    accepted_.push_back(*number);
+    ctx_.answers.refuse(caller, r.id, overloaded());
+}
+
+void client_writes::begin(pending_write&& w, const write_admission::share& share) {
+  backlogs_.admitted(share.work);
+  w.share = share;
+  if (const auto number = pending_.add(std::move(w), ctx_.core ? ctx_.core->commit() : index_t{}))
+    return accepted_.push_back(*number);
+  admission_.end(share);
+  ctx_.answers.refuse(w.caller, w.id, overloaded()); // NOLINT(bugprone-use-after-move): add() has left it.
+}
+
+std::optional<pending_write> client_writes::end(std::uint64_t number) {
+  auto w = pending_.remove(number);
+  if (w) admission_.end(w->share);
+  return w;
 }
 
 void client_writes::peer_reported(const node_id& from, const apply_backlog& report) {
   backlogs_.peer_reported(from, report);
-  admit_queued();
-}
-
-/// The write gets a new number, because the state refuses one that too many later proposals have passed.
-void client_writes::admit(costly_writes::admitted next) {
-  auto w = pending_.remove(next.number).value();
-  w.state = pending_write::phase::waiting;
-  w.charge = next.charge;
-  backlogs_.admitted(w.charge);
-  w.never_held = pending_.would_hold(w) && !could_grow(w.command);
-  const auto caller = w.caller;
-  const auto id = w.id;
-  if (const auto number = pending_.add(std::move(w), ctx_.core ? ctx_.core->commit() : index_t{}, true))
-    accepted_.push_back(*number);
-  else
-    ctx_.answers.refuse(caller, id, overloaded());
-}
-
-void client_writes::admit_queued() {
-  if (costly_.empty()) return;
-  while (const auto next = costly_.admit_next(work_on_the_way())) {
-    admit(*next);
-    submit(std::exchange(accepted_, {})); // One that is refused leaves its room at once.
-  }
-  work_request asked{{}, ctx_.options.write_work.window};
-  for (const auto number : costly_.to_estimate())
-    asked.commands.push_back(pending_.find(number)->command);
-  if (!asked.commands.empty()) ctx_.out.send(std::move(asked));
+  admit_waiting();
 }
 
 void client_writes::estimated(const work_estimates& found) {
-  for (const auto number : costly_.estimated(found.of_commands))
-    admit({number, 0});
-  submit_accepted();
+  admission_.estimated(found.of_commands);
+  admit_waiting();
 }
 
 void client_writes::submit_accepted() {
   submit(accepted_);
   accepted_.clear();
-  submit_held();
+  admit_waiting();
 }
 
-/// Repeatedly, because those that are refused leave their room at once.
-void client_writes::submit_held() {
-  if (ctx_.memory_is_full())
-    for (const auto number : pending_.held())
-      refuse_if_resolved(number, resource_limit::memory);
-  pending_.set_room(
+void client_writes::admit_waiting() {
+  admission_.set_room(
       ctx_.memory.room(ctx_.core ? shares_of_room(ctx_.core->members(), ctx_.options.self) : 1));
-  for (auto released = pending_.release_held(); !released.empty(); released = pending_.release_held())
-    submit(released);
-  admit_queued();
+  if (waiting_.empty()) return;
+  if (ctx_.memory_is_full())
+    std::erase_if(waiting_, [this](const auto& one) {
+      const auto& [ticket, w] = one;
+      if (!w.summary.cost.may_grow) return false;
+      admission_.remove(ticket);
+      ctx_.answers.refuse(w.caller, w.id, refused_for(ctx_, resource_limit::memory));
+      return true;
+    });
+  for (;;) {
+    admission_.set_work_of_peers(backlogs_.charge());
+    if (const auto next = admission_.admit_next())
+      begin(std::move(waiting_.extract(next->first).mapped()), next->second);
+    else if (!accepted_.empty())
+      submit(std::exchange(accepted_, {})); // Those that are refused leave their room at once.
+    else
+      break;
+  }
+  work_request asked{{}, ctx_.options.write_work.window};
+  for (const auto ticket : admission_.to_estimate())
+    asked.commands.push_back(waiting_.at(ticket).command);
+  if (!asked.commands.empty()) ctx_.out.send(std::move(asked));
 }
 
 void client_writes::submit(const std::vector<std::uint64_t>& numbers) {
@@ -222,7 +188,7 @@ void client_writes::propose(const std::vector<std::uint64_t>& numbers) {
     std::vector<raft::proposal> batch;
     for (std::size_t bytes = 0; next < numbers.size() && bytes < batch_bytes; ++next) {
       auto* w = pending_.find(numbers[next]);
-      if (!w || !w->has_room()) continue;
+      if (!w) continue;
       if (auto reached = limit_for(ctx_, w->command); reached != resource_limit::none) {
         refuse_if_resolved(numbers[next], reached);
         continue;
@@ -248,7 +214,7 @@ void client_writes::propose(const std::vector<std::uint64_t>& numbers) {
 /// A write that may already be in a log is not refused: it waits for its outcome there.
 void client_writes::refuse_if_resolved(std::uint64_t number, resource_limit reached) {
   if (pending_.find(number)->unresolved_attempts != 0) return;
-  auto w = pending_.remove(number);
+  auto w = end(number);
   ctx_.answers.refuse(w->caller, w->id, refused_for(ctx_, reached));
 }
 
@@ -258,7 +224,7 @@ void client_writes::forward(const std::vector<std::uint64_t>& numbers, const con
   std::size_t total = 0;
   for (auto number : numbers) {
     auto* w = pending_.find(number);
-    if (!w || !w->has_room()) continue;
+    if (!w) continue;
     if (total > forward_bytes) break; // the rest is still waiting, and submitted again soon
     if (bytes >= batch_bytes) {
       out.messages.emplace_back(forward_proposals{ctx_.core->term(), {}});
@@ -288,13 +254,13 @@ void client_writes::forward_refused(const forward_refusal& r) {
     else
       w->state = pending_write::phase::waiting;
   }
-  submit_held();
+  admit_waiting();
 }
 
 void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>>& results) {
   backlogs_.applied();
   for (auto& [number, result] : results) {
-    auto w = pending_.remove(number);
+    auto w = end(number);
     if (!w) continue;
     if (w->warnings && result.code == outcome::applied) add_warnings(*w->warnings, result);
     if (w->warns_of_vectors &&
@@ -313,7 +279,7 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     else
       paced_.answer_write(*w, std::move(result));
   }
-  submit_held();
+  admit_waiting();
 }
 
 void client_writes::add_warnings(const write_warnings& found, command_result& result) {
@@ -326,17 +292,21 @@ void client_writes::add_warnings(const write_warnings& found, command_result& re
 
 void client_writes::refuse_overdue() {
   paced_.answer_overdue();
-  backlogs_.time_passed(!costly_.empty() && pending_.charges() == 0);
-  for (auto& [w, not_applied, number] : pending_.remove_overdue(ctx_.now_ms)) {
-    costly_.remove(number);
-    if (w.state == pending_write::phase::queued)
-      ctx_.answers.refuse(w.caller, w.id, queued_too_long(ctx_));
-    else if (w.state == pending_write::phase::held)
-      ctx_.answers.refuse(w.caller, w.id, held_too_long());
-    else
-      ctx_.answers.refuse(w.caller, w.id, not_applied ? no_leader_known(ctx_) : outcome_unknown());
+  backlogs_.time_passed(admission_.waits_only_for_peers());
+  erase_values_if(waiting_, [this](auto& one) {
+    auto& [ticket, w] = one;
+    w.no_leader.passed(ctx_.now_ms); // It learns the time.
+    if (!w.due.passed(ctx_.now_ms)) return false;
+    ctx_.answers.refuse(w.caller, w.id,
+                        admission_.waits_for_memory(ticket) ? held_too_long() : queued_too_long(ctx_));
+    admission_.remove(ticket);
+    return true;
+  });
+  for (auto& [w, not_applied] : pending_.remove_overdue(ctx_.now_ms)) {
+    admission_.end(w.share);
+    ctx_.answers.refuse(w.caller, w.id, not_applied ? no_leader_known(ctx_) : outcome_unknown());
   }
-  submit_held();
+  admit_waiting();
 }
 
 void propose_forwarded(raft_context& ctx, const node_id& from, forward_proposals& batch) {

@@ -1,15 +1,15 @@
 #pragma once
 
-// Writes from their acceptance by this node to their answer: proposed here while this node leads, forwarded
-// to the leader while it follows, proposed again when the leader changes, and answered when this node applies
-// them.
+// Writes from their acceptance by this node to their answer: admitted (write_admission.hpp), proposed here
+// while this node leads, forwarded to the leader while it follows, proposed again when the leader changes,
+// and answered when this node applies them.
 
 #include "actors/raft/raft_context.hpp"
 #include "actors/raft/requests/apply_backlogs.hpp"
-#include "actors/raft/requests/costly_writes.hpp"
 #include "actors/raft/requests/paced_answers.hpp"
 #include "actors/raft/requests/pending_writes.hpp"
 
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -44,18 +44,21 @@ public:
 
 private:
   void submit(const std::vector<std::uint64_t>& numbers);
-  void submit_held();
-  storage::work_t work_on_the_way() const { return pending_.charges() + backlogs_.charge(); }
-  void admit(costly_writes::admitted next);
-  void admit_queued();
+  /// Gives an admitted write its number. It is proposed by the next submit_accepted().
+  void begin(pending_write&& w, const write_admission::share& share);
+  /// Submits the waiting writes that are admitted now, and has the work of others estimated.
+  void admit_waiting();
+  /// Removes an admitted write; none if it was answered before.
+  std::optional<pending_write> end(std::uint64_t number);
   void propose(const std::vector<std::uint64_t>& numbers);
   void forward(const std::vector<std::uint64_t>& numbers, const connected_peer& leader);
   void add_warnings(const write_warnings& found, command_result& result);
   void refuse_if_resolved(std::uint64_t number, resource_limit reached);
 
   raft_context& ctx_;
+  write_admission admission_;
+  std::map<write_admission::ticket, pending_write> waiting_; ///< for their admission
   pending_writes pending_;
-  costly_writes costly_;
   paced_answers paced_{ctx_};
   apply_backlogs backlogs_{ctx_};
   std::vector<std::uint64_t> accepted_; ///< since the last submit_accepted()

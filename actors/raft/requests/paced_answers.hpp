@@ -13,10 +13,6 @@ namespace troupe {
 
 class paced_answers {
 public:
-  /// A write is a bulk write if it gives or patches at least bulk_operations values, or at least one in a
-  /// command of bulk_bytes or more.
-  static constexpr std::size_t bulk_operations = 16;
-  static constexpr std::size_t bulk_bytes = 64 << 10;
   /// The most answers that wait. Further ones are sent at once.
   static constexpr std::size_t waiting_max = 1'024;
   /// An answer waits at most this long, and no longer than a fifth of the time that its request has left:
@@ -25,6 +21,7 @@ public:
 
   explicit paced_answers(raft_context& ctx) : ctx_(ctx) {}
 
+  bool is_congested() const { return !congested_.empty(); }
   /// Answers a write that has been applied. The answer waits if it was a successful bulk write, not a
   /// replayed one, the range of its keys overlaps the congested keys, and fewer than waiting_max answers
   /// wait. Otherwise it is sent at once.

@@ -2,7 +2,6 @@
 
 #include "base/deliberate_bug.hpp"
 #include "base/proposal_number.hpp"
-#include "command/limits.hpp"
 
 #include <algorithm>
 
@@ -22,78 +21,16 @@ std::uint64_t pending_writes::next_number(index_t committed) const {
   return std::max(next, first);
 }
 
-std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t committed, bool was_queued) {
-  if (writes_.size() >= count_max_ || (bytes_ != 0 && bytes_ + w.command.size() > bytes_max_))
-    return std::nullopt;
+std::optional<std::uint64_t> pending_writes::add(pending_write&& w, index_t committed) {
   auto number = next_number(committed);
   if (proposal_number::index_before(number) > committed) return std::nullopt;
-  if (w.state == pending_write::phase::queued) {
-    // It may also take the room of the writes that are not held, since it would be one of them if it were
-    // light.
-    const auto all = bytes_ + w.command.size();
-    if (held_bytes_ != 0 && all > room_.bytes && all - room_.bytes > room_.held_bytes) return std::nullopt;
-    held_bytes_ += w.command.size();
-  } else if (!would_hold(w)) {
-    computed_bytes_ += w.computed_bytes;
-    if (!w.never_held) reserve_used_ = passing_bytes_;
-  } else if (fits_reserve(w)) {
-    w.uses_reserve = true;
-    passing_bytes_ += w.command.size();
-    reserve_used_ += w.command.size();
-  } else {
-    if (!was_queued && !held_.empty() && held_bytes_ + w.command.size() > room_.held_bytes)
-      return std::nullopt;
-    w.state = pending_write::phase::held;
-    held_.insert(number);
-    held_bytes_ += w.command.size();
-  }
-  bytes_ += w.command.size();
-  charges_ += w.charge;
   writes_.emplace(number, std::move(w));
   last_number_ = number;
   renew_ = false;
   return number;
 }
 
-bool pending_writes::has_room_for(const pending_write& w) const {
-  const auto fits = [](std::size_t taken, std::size_t more, std::size_t room) {
-    return room != 0 && (taken == 0 || more == 0 || taken + more <= room);
-  };
-  return fits(bytes_ - held_bytes_ - passing_bytes_, w.command.size(), room_.bytes) &&
-         fits(computed_bytes_, w.computed_bytes, std::min(bytes_max_, room_.computed_bytes));
-}
-
-bool pending_writes::fits_reserve(const pending_write& w) const {
-  // The state refuses a write that too many later proposals have passed.
-  if (!held_.empty() && last_number_ - *held_.begin() >= limits::proposal_window / 2) return false;
-  return w.charge == 0 && w.computed_bytes == 0 && w.command.size() <= small_bytes_max &&
-         reserve_used_ + w.command.size() <= room_.reserve_bytes;
-}
-
-std::vector<std::uint64_t> pending_writes::release_held() {
-  std::vector<std::uint64_t> out;
-  for (auto next = held_.begin(); next != held_.end(); next = held_.erase(next)) {
-    auto& w = writes_.at(*next);
-    if (!has_room_for(w)) break;
-    held_bytes_ -= w.command.size();
-    computed_bytes_ += w.computed_bytes;
-    reserve_used_ = passing_bytes_;
-    w.state = pending_write::phase::waiting;
-    out.push_back(*next);
-  }
-  return out;
-}
-
 void pending_writes::forget(std::uint64_t number, const pending_write& w) {
-  bytes_ -= w.command.size();
-  charges_ -= w.charge;
-  if (w.uses_reserve) passing_bytes_ -= w.command.size();
-  if (!w.has_room()) {
-    held_.erase(number);
-    held_bytes_ -= w.command.size();
-  } else {
-    computed_bytes_ -= w.computed_bytes;
-  }
   if (w.unresolved_attempts != 0) last_unresolved_ = std::max(last_unresolved_, number);
 }
 
@@ -121,7 +58,7 @@ std::vector<std::uint64_t> pending_writes::waiting() const {
 
 void pending_writes::leader_lost() {
   for (auto& [number, w] : writes_)
-    if (w.has_room()) w.state = pending_write::phase::waiting;
+    w.state = pending_write::phase::waiting;
 }
 
 bool pending_writes::is_overdue(pending_write& w, std::int64_t now_ms) {
@@ -140,7 +77,7 @@ std::vector<pending_writes::overdue_write> pending_writes::remove_overdue(std::i
     }
     forget(i->first, i->second);
     bool not_applied = i->second.unresolved_attempts == 0 || deliberately(bug::unresolved_called_refused);
-    out.push_back({std::move(i->second), not_applied, i->first});
+    out.push_back({std::move(i->second), not_applied});
     i = writes_.erase(i);
   }
   return out;

@@ -6,7 +6,7 @@
 
 #include "actors/node_memory.hpp"
 #include "actors/raft/raft_actor.hpp"
-#include "actors/raft/requests/pending_writes.hpp"
+#include "actors/raft/requests/write_admission.hpp"
 #include "command/node_report.hpp"
 
 #include <deque>

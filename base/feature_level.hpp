@@ -19,6 +19,10 @@ using feature_level = unsigned;
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
 inline constexpr feature_level feature_level_newest = 27;
+/// The level of release 0.6.0. A node admits no peer that does not know it, sends at least at this level, and
+/// takes the writes of clients only once it is in force. So only stored data needs conditions on lower
+/// levels.
+inline constexpr feature_level feature_level_floor = 24;
 /// The level of release 0.6.0. A C++ client and a node work together if both know it, whatever level is in
 /// force in the cluster.
 inline constexpr feature_level client_level_oldest = 24;
@@ -26,7 +30,6 @@ inline constexpr feature_level client_level_oldest = 24;
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
 
-inline constexpr feature_level lost_log_detection = 2;
 inline constexpr feature_level shared_memory_quota = 2;
 inline constexpr feature_level eviction = 2; ///< of old sessions and proposers
 inline constexpr feature_level leader_leases = 2;
@@ -40,7 +43,6 @@ inline constexpr feature_level checked_renewals = 8;
 inline constexpr feature_level initial_administrator = 9;
 inline constexpr feature_level embedding_settings = 9; ///< prefixes, passage size, retries
 inline constexpr feature_level lease_time_left = 9;
-inline constexpr feature_level slices = 9;
 inline constexpr feature_level search_warnings = 10;   ///< and browsing, and several sort keys
 inline constexpr feature_level rich_transactions = 10; ///< range reads, nesting, previous values
 inline constexpr feature_level range_count = 10;
@@ -59,14 +61,12 @@ inline constexpr feature_level compaction_records = 14; ///< of clients' compact
 inline constexpr feature_level access_edits = 15;       ///< and ranges in roles
 inline constexpr feature_level revision_skips = 15;
 inline constexpr feature_level places = 16; ///< and boosts, rules, parts of words, collation, HTML fields
-/// And reports of backups. It changes no apply rule, so two nodes that know it use it at any level in force.
-inline constexpr feature_level replica_checks = 17;
+inline constexpr feature_level replica_checks = 17; ///< and reports of backups
 inline constexpr feature_level shared_leases = 18;
 inline constexpr feature_level sealed_compactions = 18; ///< storage::key_space::seal()
 inline constexpr feature_level certificate_names = 18;  ///< colons, and administrators without a password
 inline constexpr feature_level address_reports = 18;
-inline constexpr feature_level backup_flushes = 18; ///< used at any level in force, as replica_checks is
-inline constexpr feature_level larger_quota = 19;
+inline constexpr feature_level backup_flushes = 18;
 inline constexpr feature_level values_on_disk = 19; ///< snapshots without values, and hashes of checksums
 inline constexpr feature_level read_replicas = 20;
 inline constexpr feature_level groups = 21; ///< and cut totals, and the matches for changes by filter

@@ -24,7 +24,9 @@ struct answer_estimator {
   }
 
   void operator()(const command_result& written) {
-    size.content += encoded_size(written);
+    // The overhead covers the result of a plain put, which is by far the most frequent.
+    const auto* put = written.results.size() == 1 ? std::get_if<put_result>(written.results.data()) : nullptr;
+    if (put == nullptr || put->previous) size.content += encoded_size(written);
     add_texts(written.warnings);
   }
   void operator()(const query_result& read) {

@@ -57,6 +57,7 @@ bool has_body(std::string_view encoded) {
 }
 template bool has_body<access_change>(std::string_view);
 template bool has_body<collection_change>(std::string_view);
+template bool has_body<hold_feature_level>(std::string_view);
 
 bool decode_in_pieces(std::string_view encoded, const std::function<bool(const command&)>& use) {
   const auto use_whole = [&] {

@@ -22,8 +22,8 @@ inline constexpr std::size_t whole_command_bytes_max = 64 << 10;
 bool decode_in_pieces(std::string_view encoded, const std::function<bool(const command&)>& use);
 
 /// Whether the body of an encoded command is a `Body`, in whichever format version. Reads only the bytes
-/// before the body, so decode_command() may still refuse it. It exists for access_change and
-/// collection_change.
+/// before the body, so decode_command() may still refuse it. It exists for access_change,
+/// collection_change and hold_feature_level.
 template <class Body>
 bool has_body(std::string_view encoded);
 

@@ -307,7 +307,7 @@ struct node_config : settings {
   std::optional<address> etcd = {};       ///< listening address for etcd's clients (gRPC); absent: none
   std::optional<address> monitoring = {}; ///< listening address for probes and /metrics; absent: none
   bool has_default_host = false;          ///< nothing names the host of `http`, and it is 127.0.0.1
-  /// The default quota below levels::larger_quota; none: the file sets a quota.
+  /// The default quota of a node without a memory limit; none: the file sets a quota.
   std::optional<std::uint64_t> base_quota_bytes = {};
   bool is_read_replica = false; ///< implies `join`
   /// A new store gets an administrator, because nobody could use it otherwise: it is a single node in a

@@ -6,10 +6,10 @@
 
 namespace troupe::config {
 
-/// A quarter of one node's share of the memory, which is safe without a memory limit. It is the default of
-/// limits.memory_quota_bytes below levels::larger_quota, and history is sized by it.
+/// A quarter of one node's share of the memory, which is safe without a memory limit. History is sized by it.
 std::uint64_t base_quota_bytes(const available_memory& memory, std::size_t nodes);
-/// The default from that level on. It is so large that `limit` stops writes first, if that protects the node.
+/// The default of limits.memory_quota_bytes. It is so large that `limit` stops writes first, if that protects
+/// the node.
 std::uint64_t default_quota_bytes(const available_memory& memory, std::size_t nodes, std::uint64_t limit);
 /// The default of storage.value_cache_bytes. It is small, because the page cache has the values too.
 std::uint64_t default_value_cache_bytes(std::uint64_t limit);

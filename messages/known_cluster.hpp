@@ -28,8 +28,6 @@ public:
   /// Of the last applied entry. It is set before anything is answered from that entry.
   void set_term(term_t now) { term_.store(now, std::memory_order_relaxed); }
   term_t term() const { return term_.load(std::memory_order_relaxed); }
-  void set_level(feature_level now) { level_.store(now, std::memory_order_relaxed); }
-  feature_level level() const { return level_.load(std::memory_order_relaxed); }
 
   /// Says which values are embedded, and by which model.
   struct embedded_values {
@@ -51,7 +49,6 @@ private:
   mutable std::mutex mutex_; ///< guards embedded_
   embedded_values embedded_;
   std::atomic<term_t> term_;
-  std::atomic<feature_level> level_{feature_level_first};
   std::atomic<leader_state> leader_{leader_state::awaited};
   cluster_id id_;
   std::atomic<bool> known_{false};

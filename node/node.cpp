@@ -182,7 +182,6 @@ options_of_frontend(const config::node_config& config, std::shared_ptr<const kno
   o.limits.connections = connections_allowed(config.limits.connections, descriptors_to_reserve(config));
   o.leader = [cluster] { return cluster->leader(); };
   o.term = [cluster] { return cluster->term(); };
-  o.level = [cluster] { return cluster->level(); };
   o.cluster = [cluster = std::move(cluster)] { return cluster->get(); };
   o.memory_room = [memory] { return memory->request_room(); };
   o.can_process = [memory](std::size_t bytes) { return memory->fits_requests(bytes); };

@@ -257,18 +257,9 @@ void fsm::restarted(const node_id& peer) {
   found->second.restart(log_.last_index());
 }
 
-void fsm::set_level(feature_level level) {
-  if (level_ == level) return;
-  level_ = level;
-  if (auto* role = std::get_if<leader_role>(&role_)) role->read_lease.set_length(lease_us());
-}
-
-/// 0: no lease. Below feature level 2 there is none, because followers use the promise of their own
-/// configuration.
+/// 0: no lease.
 std::int64_t fsm::lease_us() const {
-  return level_ < levels::leader_leases
-             ? 0
-             : lease_length_us(limits_.lease_promise_us, limits_.lease_drift_permille);
+  return lease_length_us(limits_.lease_promise_us, limits_.lease_drift_permille);
 }
 
 output fsm::ready(std::int64_t clock_us) {

@@ -22,7 +22,6 @@
 //
 // Not thread-safe; one owner. Broken invariants abort (base/assert.hpp).
 
-#include "base/feature_level.hpp"
 #include "raft/apply_queue.hpp"
 #include "raft/durability.hpp"
 #include "raft/log.hpp"
@@ -102,9 +101,6 @@ public:
   /// step() must not get messages of the former process.
   void restarted(const node_id& peer);
 
-  /// The feature level in force on this node; initially the first one. Messages from ready() are to be
-  /// encoded at this level or a later one.
-  void set_level(feature_level level);
   /// A reluctant node accepts no transfer, and campaigns only when the others have had several time-outs to
   /// elect a leader. It may be the only one whose log can win.
   void set_reluctant(bool reluctant) { reluctant_ = reluctant; }
@@ -269,7 +265,6 @@ private:
     bool is_first = true; ///< This process has not known a leader yet.
   } election_;
   unsigned promise_ticks_ = 0; ///< until a lease promise expires: no votes and no campaigns before
-  feature_level level_ = feature_level_first; ///< in force
   bool reluctant_ = false;
   std::vector<envelope> held_; ///< until the hard state is durable; at most one a receiver and kind
   output next_;                ///< the next result of ready()

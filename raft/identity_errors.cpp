@@ -119,10 +119,7 @@ std::string waiting(const member& node, const membership& known) {
     const auto why =
         find_storage(known, node) ? change_refusal::none : apply_change(with_it, add_learner{node});
     if (why != change_refusal::none) return text.append(to_string(why));
-    return text +
-           "that needs a leader, which does it if its file has [read_replicas] allow = true, from feature "
-           "level " +
-           std::to_string(levels::read_replicas) + " on";
+    return text + "that needs a leader, which does it if its file has [read_replicas] allow = true";
   }
   auto* before = known.find(node.id);
   return text +
@@ -167,6 +164,12 @@ std::string old_version(const hello& theirs, feature_level level, const membersh
   return "cluster " + known.cluster.to_string() + " is at feature level " + std::to_string(level) + ", but " +
          name(theirs.self) + " runs trouped " + theirs.version + ", which supports levels up to " +
          std::to_string(theirs.known_level) + ": install a later version there";
+}
+
+std::string below_floor(const hello& theirs) {
+  return name(theirs.self) + " runs trouped " + theirs.version +
+         ", and this version works only with nodes of 0.6.0 and later: stop all nodes and upgrade them "
+         "together, or start the earlier version here again";
 }
 
 std::string copied(const member& node, const std::string& holder) {

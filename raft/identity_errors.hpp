@@ -43,6 +43,8 @@ std::string removed(const member& node, const membership& known);
 std::string lost_log(const member& node, const membership& known);
 /// The build of the node does not know the feature level of the cluster.
 std::string old_version(const hello& theirs, feature_level level, const membership& known);
+/// The build of the node does not know feature_level_floor.
+std::string below_floor(const hello& theirs);
 /// `node` and the process at the address `holder` run with the same data folder, or copies of it.
 std::string copied(const member& node, const std::string& holder);
 std::string wrong_address(const std::string& address, const hello& theirs);

@@ -34,8 +34,6 @@ public:
   /// Disables the lease for the rest of this term: a leadership transfer lets a node campaign, and others
   /// vote for it, before their promises have expired.
   void disable() { disabled_ = true; }
-  /// Takes effect with the next round.
-  void set_length(std::int64_t length_us) { length_us_ = length_us; }
 
 private:
   struct mark {

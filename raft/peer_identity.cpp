@@ -74,21 +74,20 @@ hello_check check_identity(const known_members& known, const hello& greeting) {
 
 } // namespace
 
-hello_check check_hello(const known_members& known, const hello& greeting, feature_level level) {
+hello_check check_hello(const known_members& known, const hello& greeting, feature_level level,
+                        feature_level floor) {
   auto check = check_identity(known, greeting);
   bool may_take_part = check.verdict == hello_verdict::accept || check.verdict == hello_verdict::waiting;
   if (may_take_part && greeting.known_level < level)
     return refuse(hello_verdict::old_version, identity_error::old_version(greeting, level, known.newest),
                   known.newest);
+  if (may_take_part && greeting.known_level < floor)
+    return {hello_verdict::old_version, identity_error::below_floor(greeting), std::nullopt};
   return check;
 }
 
 hello_check refuse_lost_log(const known_members& known, const hello& greeting) {
-  // Builds that know only feature level 1 have no verdict for a lost log. They stop on replaced_storage as
-  // well.
-  auto verdict = greeting.known_level < levels::lost_log_detection ? hello_verdict::replaced_storage
-                                                                   : hello_verdict::lost_log;
-  return refuse(verdict, identity_error::lost_log(greeting.self, known.newest), known.newest);
+  return refuse(hello_verdict::lost_log, identity_error::lost_log(greeting.self, known.newest), known.newest);
 }
 
 membership without_storage(membership members, const node_id& id) {

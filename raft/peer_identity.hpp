@@ -26,8 +26,10 @@ struct hello_check {
 };
 
 /// Precondition: known.committed is not empty. `level`: in force in the cluster, as far as this node knows.
+/// A node that knows that level but not `floor` is refused without a reply. It would exit on one, so the
+/// first upgraded node would stop all others.
 hello_check check_hello(const known_members& known, const hello& greeting,
-                        feature_level level = feature_level_first);
+                        feature_level level = feature_level_first, feature_level floor = feature_level_first);
 
 /// The refusal for a member whose disk lost entries that the member had acknowledged.
 hello_check refuse_lost_log(const known_members& known, const hello& greeting);

@@ -96,7 +96,7 @@ peer_table::connection& peer_table::at(const std::string& address) {
 /// Decides anew about a connection. Precondition: it has a greeting.
 void peer_table::check(connection& c) {
   auto& greeting = *c.greeting;
-  auto result = check_hello(known_, greeting, level_);
+  auto result = check_hello(known_, greeting, level_, floor_);
   auto lost = lost_logs_.find(greeting.self.id);
   if (lost != lost_logs_.end() && lost->second == c.process) result = refuse_lost_log(known_, greeting);
   if (result.verdict == hello_verdict::removed && c.admitted) {

@@ -69,8 +69,10 @@ using peer_action = std::variant<send_hello, send_handshake, connection_checked,
 
 class peer_table {
 public:
-  /// `level`: the feature level in force, as far as this node knows.
-  peer_table(member self, feature_level level) : self_(std::move(self)), level_(level) {}
+  /// `level`: the feature level in force, as far as this node knows. `floor`: the least that a peer must
+  /// know.
+  peer_table(member self, feature_level level, feature_level floor = feature_level_floor)
+      : self_(std::move(self)), level_(level), floor_(floor) {}
 
   /// A connection to this address is up and leads to this process. A former one is forgotten. Says hello.
   void connected(const std::string& address, incarnation_t process);
@@ -127,6 +129,7 @@ private:
 
   const member self_;
   feature_level level_;
+  feature_level floor_;
   known_members known_;
   std::map<std::string, connection> connections_; ///< by address
   std::map<node_id, std::string> active_;         ///< the address at which the core reaches each member

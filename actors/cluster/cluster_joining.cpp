@@ -39,9 +39,10 @@ void cluster_joining::greet_all() const {
 }
 
 void cluster_joining::on_hello(const std::string& address, const raft::hello& greeting) {
-  if (greeting.record.formed && only_answers()) {
-    if (greeting.known_level >= levels::read_replicas) return say_hello(address);
-    ctx_.warn("waits for an upgrade of " + greeting.self.id.name + ", whose version has no read replicas");
+  if (greeting.record.formed && greeting.known_level < ctx_.options.build.floor) {
+    ctx_.warn(raft::identity_error::below_floor(greeting));
+  } else if (greeting.record.formed && only_answers()) {
+    say_hello(address);
   } else if (has_met_a_cluster() && greeting.record.accepted && !greeting.record.formed) {
     const auto sentence = raft::identity_error::not_formed(address, *greeting.record.accepted);
     report(sentence);

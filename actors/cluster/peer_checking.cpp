@@ -13,7 +13,7 @@ peer_checking::peer_checking(identity_context& ctx, identity_file& file, handsha
                              const start_advice& advice, bool awaits_log)
     : ctx_(ctx), file_(file), links_(links), advice_(advice),
       own_identity_(ctx.options.self, file.accepted()->cluster, ctx.options.addresses, ctx.options.rebuilt),
-      peers_(ctx.options.self, file.level()), awaits_log_(awaits_log) {}
+      peers_(ctx.options.self, file.level(), ctx.options.build.floor), awaits_log_(awaits_log) {}
 
 void peer_checking::start() {
   peers_.tick(ctx_.now_ms);

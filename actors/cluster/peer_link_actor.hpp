@@ -49,8 +49,7 @@ struct peer_link_options {
 
   /// Both ends acknowledge at least this often, so that each notices when the other one has closed the link.
   std::int64_t acknowledge_ms = 1'000;
-  /// Without anything from the other end for so long the link is down. Below levels::slices a large frame
-  /// needs its time on a slow network, and everything else waits behind it; the middleman closes connections
+  /// Without anything from the other end for so long the link is down. The middleman closes connections
   /// on which no bytes arrive.
   std::int64_t silence_ms = 60'000;
   /// The same when the other end wants to open another connection, which it does only when it has none.

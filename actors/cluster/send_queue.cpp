@@ -67,7 +67,6 @@ std::size_t estimated_size(const peer_message& m) {
 
 send_queue::sorted send_queue::add(std::vector<peer_message> messages, feature_level level,
                                    std::size_t in_flight) {
-  if (level < levels::slices) return {std::move(messages), {}};
   sorted out;
   std::optional<raft::append_request> heartbeat;
   for (auto& m : messages) {

@@ -48,8 +48,7 @@ public:
   /// Queues the messages that have to wait, and returns the others in `at_once`, together with the heartbeat
   /// that goes ahead of waiting appends. Those for which the queue has no room are returned in `refused`.
   /// Repeated snapshot chunks and entries are left out, and waiting messages that the new ones supersede are
-  /// dropped. `level` is the feature level at which the messages are encoded; below levels::slices all of
-  /// them are returned to be sent at once.
+  /// dropped. `level` is the feature level at which the messages are encoded.
   sorted add(std::vector<peer_message> messages, feature_level level, std::size_t in_flight);
 
   /// Returns the next slice of the first waiting message, which the caller has to send as the frame with the

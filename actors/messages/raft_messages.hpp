@@ -45,7 +45,8 @@ struct cluster_forming {
 /// Which version of trouped a node runs.
 struct build_info {
   feature_level known_level = feature_level_newest;
-  std::string version; ///< for people
+  std::string version;                       ///< for people
+  feature_level floor = feature_level_floor; ///< Only that of this node is known.
 };
 
 /// The link to a node of this cluster is up, and the node's identity was checked; or the link is down.

@@ -19,7 +19,6 @@ storage_id storage_of(const membership& members, const node_id& id) {
 void core_start::begin(raft::recovered found) {
   ctx_.core.emplace(ctx_.options.core, ctx_.options.self, found, ctx_.options.seed);
   found = {}; // the entries that were read from the log, up to tail_bytes_max
-  ctx_.core->set_level(ctx_.level);
   ctx_.core->set_reluctant(ctx_.replica == replica_state::quarantined);
   ctx_.replay.committed = ctx_.core->commit();
   // Only a single voter is a candidate at once.

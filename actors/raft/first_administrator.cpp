@@ -14,9 +14,9 @@ void first_administrator::advance() {
   if (!first || !first->make || !has_caught_up()) return;
   if (ctx_.facts.access.on_since()) {
     if (!std::exchange(settled_, true)) log_outcome();
-  } else if (ctx_.facts.level >= level) {
+  } else if (!ctx_.is_below_floor()) {
     propose();
-  } else if (level_is_kept_below(ctx_, level)) {
+  } else if (ctx_.facts.level_held) {
     warn_once(why_no_administrator(ctx_));
   }
 }

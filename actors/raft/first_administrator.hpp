@@ -12,8 +12,6 @@ namespace troupe {
 
 class first_administrator {
 public:
-  /// The feature level that the command initial_administrator needs.
-  static constexpr feature_level level = levels::initial_administrator;
   /// The proposal is repeated at this interval, because it may be lost.
   static constexpr std::int64_t propose_again_ms = 500;
 
@@ -21,7 +19,7 @@ public:
   first_administrator(raft_context& ctx, client_reads& reads) : ctx_(ctx), reads_(reads) {}
 
   /// Proposes the first administrator while access control is off, and logs the outcome once it is on. Warns
-  /// once if the feature level is kept too low for that. Does nothing without an initial token, or before
+  /// once if the feature level is held too low for that. Does nothing without an initial token, or before
   /// this node has caught up. Call it several times a second.
   void advance();
 

@@ -87,7 +87,7 @@ struct raft_options {
   std::int64_t verify_every_ms = 0; ///< the leader compares the replicas; 0: only on request
   /// Logical bytes of the state. Above it writes that could grow the state are refused.
   std::uint64_t memory_quota_bytes = std::uint64_t{8} << 30;
-  std::uint64_t larger_quota_bytes = 0; ///< replaces it from levels::larger_quota on, except for history
+  std::uint64_t larger_quota_bytes = 0; ///< replaces it, except for history
 
   build_info build;                       ///< of this node
   bool join = false;                      ///< with an empty folder, this node waits to be added to a cluster

@@ -20,17 +20,8 @@ void raft_context::send(const connected_peer& to, peer_message message) {
 }
 
 void raft_context::send(const connected_peer& to, link_send messages) {
-  messages.level = level;
+  messages.level = std::max(level, options.build.floor);
   out.send(to, std::move(messages));
-}
-
-bool raft_context::send_if_known(const connected_peer& to, peer_message message, feature_level needed) {
-  if (std::min(options.build.known_level, to.build.known_level) < needed) return false;
-  link_send one;
-  one.messages.push_back(std::move(message));
-  one.level = std::max(level, needed);
-  out.send(to, std::move(one));
-  return true;
 }
 
 std::optional<index_t> raft_context::propose(const command& c) {

@@ -63,18 +63,12 @@ struct raft_context {
 
   /// The newest feature level that this node knows the cluster to have.
   feature_level cluster_level() const { return std::max(level, facts.level); }
-  /// While the cluster can go back to an earlier version, the data must fit that one's quota.
-  std::uint64_t own_quota() const {
-    return std::max(options.memory_quota_bytes,
-                    cluster_level() >= levels::larger_quota ? options.larger_quota_bytes : 0);
-  }
+  bool is_below_floor() const { return cluster_level() < options.build.floor; }
+  std::uint64_t own_quota() const { return std::max(options.memory_quota_bytes, options.larger_quota_bytes); }
 
   void send(const connected_peer& to, peer_message message);
-  /// Encoded by the feature level in force.
+  /// Encoded by the feature level in force, or by the floor if that is higher.
   void send(const connected_peer& to, link_send messages);
-  /// For a message that changes no replicated state, and so need not wait until its level is in force. False:
-  /// one of the two nodes does not know that level.
-  bool send_if_known(const connected_peer& to, peer_message message, feature_level needed);
   /// Proposes a command of the leader itself, such as a compaction. Returns the index of its entry. None: the
   /// proposal was refused, and the caller tries again later.
   std::optional<index_t> propose(const command& c);

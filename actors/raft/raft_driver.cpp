@@ -328,10 +328,8 @@ void raft_driver::maintain() {
 }
 
 void raft_driver::finish_turn() {
-  if (const auto& known = ctx_.options.cluster) {
-    known->set_level(ctx_.cluster_level());
+  if (const auto& known = ctx_.options.cluster)
     known->set_embedded(ctx_.facts.collections, ctx_.facts.has_model);
-  }
   if (gate_.advance()) submit_accepted();
   ctx_.answers.flush(&ctx_.out);
   ctx_.schedule_ready();

@@ -30,15 +30,6 @@ storage::embedding_state model_in_force(const embedding_model& own, const pendin
 
 } // namespace
 
-void model_keeper::say_level_is_missing(feature_level level, std::int64_t now_ms) {
-  if (now_ms < next_level_notice_ms_) return;
-  spdlog::log(next_level_notice_ms_ == 0 ? spdlog::level::info : spdlog::level::warn,
-              "embedding: the model \"{}\" waits for feature level {}, which passage_bytes, query_prefix and "
-              "document_prefix need; the cluster is at level {}, and nothing is embedded until it rises",
-              options_.model.name, levels::embedding_settings, level);
-  next_level_notice_ms_ = now_ms + 60'000;
-}
-
 void model_keeper::say_model_is_kept(const embedding_model& now) {
   if (std::exchange(said_kept_, true)) return;
   if (now.provider == embedding_provider::none)
@@ -85,10 +76,7 @@ model_keeper::step model_keeper::compare_with(const pending_values& state, std::
     return step::wait;
   }
   if (must_keep(now.model, now_ms)) return step::wait;
-  if (options_.model.has_text_settings() && state.level < levels::embedding_settings) {
-    say_level_is_missing(state.level, now_ms);
-    return state.level == feature_level_first ? step::wait_briefly : step::wait;
-  }
+  if (options_.model.has_text_settings() && state.level < feature_level_floor) return step::wait_briefly;
   if (now.model.provider == embedding_provider::none)
     spdlog::info("embedding: setting the cluster's model to \"{}\"", options_.model.name);
   else if (!now.model.alias.empty())

@@ -49,9 +49,6 @@ private:
   /// embedder_options::replace it stays if it is a later version of the configured model, if its vectors come
   /// from clients, or if the configuration would leave the cluster without a model.
   bool must_keep(const embedding_model& now, std::int64_t now_ms);
-  /// Logs, at most once a minute, that the model needs a higher feature level than `level`. Every new cluster
-  /// passes through the lower levels, so the first line is no warning.
-  void say_level_is_missing(feature_level level, std::int64_t now_ms);
   /// Logs once that a default model does not replace the cluster's model `now`, which may be none.
   void say_model_is_kept(const embedding_model& now);
 
@@ -62,8 +59,6 @@ private:
   bool agrees_ = false;
   bool said_kept_ = false;
   std::int64_t next_warning_ms_ = 0;
-  /// Is 0 until say_level_is_missing() has logged its first line.
-  std::int64_t next_level_notice_ms_ = 0;
 };
 
 } // namespace troupe

@@ -7,7 +7,7 @@ namespace troupe {
 std::variant<query_result, refusal, renew_leases_request>
 run_lease_query(const storage::state_machine& machine, const routed_query& q, std::int64_t log_time_ms) {
   const auto& rights = *machine.access().rights_of(q.caller);
-  const bool sees_all = q.local.sees_foreign_leases && machine.level() >= levels::shared_leases;
+  const bool sees_all = q.local.sees_foreign_leases;
   const auto* keys = std::get_if<lease_keys_query>(&q.request);
   const bool any_owner =
       keys ? sees_all || machine.may_use(keys->lease, rights) : !std::get<lease_query>(q.request).ids.empty();

@@ -35,10 +35,8 @@ public:
   write_request write_of(const command& proposed) const;
 
   /// Returns the command that grants a lease; with the id 0 the cluster chooses one. The lease is shared
-  /// (grant_lease::shared) if the feature level allows that.
-  command granting(lease_id id, std::int64_t ttl_ms) const {
-    return {{}, {}, grant_lease{id, ttl_ms, front().level() >= levels::shared_leases}};
-  }
+  /// (grant_lease::shared).
+  command granting(lease_id id, std::int64_t ttl_ms) const { return {{}, {}, grant_lease{id, ttl_ms, true}}; }
 
   /// Returns a request for a transaction that only reads. Throws as write_of() does.
   request reading(transaction txn, consistency mode = consistency::linearizable) const;

@@ -74,8 +74,7 @@ switch_access turning_on(const etcd_context& context, const access_listing& list
   if (std::ranges::count(root->roles, admin_name) == 0) throw bad_request{errors::no_root_role};
   if (root->has_password || std::ranges::count(listing.tokens, root_name, &token_status::user) != 0)
     return {true};
-  if (context.options.certificate_users && context.front.level() >= levels::certificate_names)
-    return {true, root->name};
+  if (context.options.certificate_users) return {true, root->name};
   throw bad_request{{rpc_code::failed_precondition, "the user root needs a password or a token first"}};
 }
 

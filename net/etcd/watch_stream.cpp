@@ -171,8 +171,7 @@ void watch_stream::begin(watch&& next, const query_result& history) {
   context().watchers.Increment();
   if (one.is_before_all)
     end_compacted(one.id, history.compacted_by_client, {});
-  else if (one.from_empty_store && history.compacted_by_client &&
-           front().level() >= levels::sealed_compactions)
+  else if (one.from_empty_store && history.compacted_by_client)
     end_compacted(one.id, std::min(history.changes_kept_after + 1, now), {});
   else
     follow_if_possible(one, history);

@@ -47,7 +47,6 @@ struct frontend_options {
   std::function<leader_state()> leader = [] { return leader_state::known; };
   /// Returns the term of the last applied entry.
   std::function<term_t()> term = [] { return term_t{}; };
-  std::function<feature_level()> level = [] { return feature_level_newest; };
   /// Records how long the turns of the event loop and of the conversion threads take.
   std::shared_ptr<turn_times> turns = std::make_shared<turn_times>();
 };
@@ -143,7 +142,6 @@ public:
   cluster_id cluster() const { return options_.cluster(); }
   leader_state leader() const { return options_.leader(); }
   term_t term() const { return options_.term(); }
-  feature_level level() const { return options_.level(); }
 
   // Metrics (net/frontend/request_metrics.hpp) and the log.
 

@@ -49,21 +49,15 @@ TEST_F(access_gate_test, a_token_that_this_node_has_not_heard_of_yet_works) {
   EXPECT_TRUE(admit({2, 5'000, status_request{}, with_token}));
 }
 
-TEST_F(access_gate_test, a_certificate_names_a_user_from_its_feature_level_on) {
+TEST_F(access_gate_test, a_certificate_names_a_user) {
   const auto of = [](std::uint64_t id, std::string_view name) {
     return request{id, 5'000, status_request{}, {.certified_name = blob{name}}};
   };
   learn_of(token);
-  n2.ctx.facts.level = levels::certificate_users - 1;
-  EXPECT_FALSE(admit(of(1, "admin")));
-  exchange_messages();
-  catch_up();
-  EXPECT_EQ(n2.refusal_of(1), refusal_kind::not_possible);
-
-  n2.ctx.facts.level = levels::certificate_users;
   EXPECT_TRUE(admit(of(2, "admin")));
   EXPECT_FALSE(admit(of(3, "ada")));
   EXPECT_FALSE(admit(of(4, "nobody")));
+  exchange_messages();
   n2.ctx.facts.access.apply({put_user{"ada", std::vector<std::string>{"admin"}}}, ++version);
   catch_up();
   ASSERT_EQ(passed.size(), 1u) << "this node had not heard of her yet";
@@ -111,12 +105,9 @@ TEST_F(access_gate_test, a_node_that_is_behind_does_not_judge_by_its_feature_lev
   n2.ctx.level = n2.ctx.facts.level = feature_level_first;
   EXPECT_FALSE(admit({1, 5'000, grant}));
   EXPECT_FALSE(admit({2, 5'000, renew_leases_request{}}));
-  gate.joins();
-  EXPECT_FALSE(admit({3, 5'000, grant, with_token}));
-  EXPECT_EQ(n2.refusal_of(3), refusal_kind::not_ready);
   exchange_messages();
   EXPECT_TRUE(passed.empty());
-  n2.ctx.facts.level = levels::expiry;
+  n2.ctx.facts.level = feature_level_floor;
   catch_up();
   EXPECT_EQ(passed.size(), 2u);
   EXPECT_TRUE(admit({4, 5'000, grant}));

@@ -143,7 +143,7 @@ TEST_F(embedder_test, a_text_is_embedded_once_although_its_vector_has_to_wait) {
   EXPECT_EQ(texts, values);
 }
 
-TEST_F(embedder_test, a_model_with_prefixes_waits_for_level_9) {
+TEST_F(embedder_test, a_model_with_prefixes_waits_for_the_floor) {
   auto model = test_model();
   model.query_prefix = "query: ";
   start(options_of(model));
@@ -151,7 +151,7 @@ TEST_F(embedder_test, a_model_with_prefixes_waits_for_level_9) {
   lead();
   tick_to(5'000);
   EXPECT_TRUE(proposed().empty());
-  apply({{}, {}, raise_feature_level{9}});
+  apply({{}, {}, raise_feature_level{feature_level_floor}});
   tick_to(7'000);
   settle();
   EXPECT_EQ(machine->embedding().model, model);

@@ -71,7 +71,7 @@ TEST_F(first_model_test, requests_do_not_wait_for_a_model_that_the_cluster_canno
   EXPECT_TRUE(waits());
   ctx->facts.level_held = true;
   EXPECT_FALSE(waits());
-  ctx->facts.level = levels::embedding_settings;
+  ctx->facts.level = feature_level_floor;
   EXPECT_TRUE(waits());
   ctx->facts.revision = revision_t{1};
   EXPECT_FALSE(waits());

@@ -53,16 +53,16 @@ protected:
   box n4{s, "n4", 4, {"n1:7000", "n4:7000"}};
 };
 
-TEST_F(joining_test, a_read_replica_greets_only_versions_that_know_what_it_is) {
+TEST_F(joining_test, a_read_replica_greets_no_version_below_the_floor) {
   n4.options.self.storage.high = read_replica_mark;
   n4.start();
   n4.link("n1:7000", true);
   n4.tick_to(10'000);
   auto greeting = n1.hello_of(&known.committed);
-  for (const auto level : {levels::read_replicas - 1, levels::read_replicas}) {
+  for (const auto level : {feature_level_floor - 1, feature_level_floor}) {
     greeting.known_level = level;
     n4.receive("n1:7000", greeting);
-    EXPECT_EQ(n4.sent_to("n1:7000").empty(), level < levels::read_replicas);
+    EXPECT_EQ(n4.sent_to("n1:7000").empty(), level < feature_level_floor);
   }
 }
 

@@ -302,15 +302,6 @@ TEST_F(renewal_with_token, the_answer_for_former_rights_confirms_nothing) {
   EXPECT_EQ(n1.node.out.drain<query_batch>().size(), 1u);
 }
 
-TEST_F(renewal_with_token, below_level_8_the_leader_relies_on_the_follower) {
-  learn_of(n1, token, index_t{1});
-  learn_of(n2, token, index_t{1});
-  n2.node.ctx.level = 7;
-  n2.renewals.accept_forwarded(node_id{"n1"}, {incarnation_t{1}, 1, {a}}); // as level 7 carries it
-  group.settle();
-  EXPECT_FALSE(n2.node.out.drain<renewal_counted>("n1").at(0).rights_differ);
-}
-
 TEST_F(key_expiry_test, a_renewal_goes_to_the_next_leader) {
   elect(n2);
   renew(n1, 5, {a});
@@ -410,14 +401,6 @@ TEST_F(key_expiry_test, a_follower_asks_the_leader_for_the_time_left_until_it_is
   ASSERT_EQ(reads.size(), 1u);
   EXPECT_EQ(reads[0].index, n1.node.ctx.core->commit());
   EXPECT_EQ(*reads[0].queries.at(0).times, (lease_times{{{a, 400}}}));
-}
-
-TEST_F(key_expiry_test, a_leader_of_an_older_version_is_not_asked_for_the_time_left) {
-  elect(n1);
-  n2.node.ctx.level = n2.node.ctx.facts.level = 8;
-  const read_request read{lease_keys_query{a, {}}};
-  EXPECT_FALSE(n2.leases.accept({1, 5'000, read}, read, {}));
-  EXPECT_TRUE(n2.node.out.to_peers.empty());
 }
 
 } // namespace

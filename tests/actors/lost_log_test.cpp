@@ -82,27 +82,6 @@ TEST_F(lost_log_test, it_is_replaced_with_an_empty_folder) {
   EXPECT_EQ(get(n, "k24"), "v");
 }
 
-class lost_log_of_an_earlier_version : public lost_log_test {
-protected:
-  void prepare(test_node& n) override {
-    if (n.name() == "n1") n.options.build.known_level = feature_level_first;
-  }
-};
-
-TEST_F(lost_log_of_an_earlier_version, the_node_is_stopped_as_well) {
-  // Feature level 1 has no verdict for a lost log, so the node is refused as if its folder had been replaced.
-  auto& n = nodes.front();
-  if (leader() == &n) {
-    crash(n);
-    return_to_cluster(n);
-  }
-  ASSERT_NE(leader(), &n);
-  lose_the_end(n);
-  return_to_cluster(n);
-  ASSERT_TRUE(n.told_to_stop());
-  EXPECT_EQ(n.told_to_stop()->code, exit_code::refused);
-}
-
 TEST_F(lost_log_test, nodes_that_come_back_with_what_they_had_are_not_stopped) {
   for (int round = 0; round < 4; ++round)
     for (auto& n : nodes) {

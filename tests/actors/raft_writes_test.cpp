@@ -144,12 +144,6 @@ TEST_F(raft_writes_test, a_voter_reports_entries_that_wait_for_a_whole_tick_and_
       found.push_back(one.exists);
     return found;
   };
-  for (const std::string name : {"n2", "n3"}) {
-    const node_id id{name};
-    const auto known = name == "n2" ? levels::apply_backlogs : levels::apply_backlogs - 1;
-    n1.ctx.peers.connect(
-        {id, {}, true, *n1.ctx.core->members().find(id), {known, "other"}, incarnation_t{2}});
-  }
   writes.backlogs().applying(index_t{5});
   time_is(50);
   EXPECT_TRUE(reports().empty());
@@ -159,7 +153,6 @@ TEST_F(raft_writes_test, a_voter_reports_entries_that_wait_for_a_whole_tick_and_
   n1.ctx.facts.applied = index_t{5};
   apply();
   EXPECT_EQ(reports(), std::vector{false});
-  EXPECT_TRUE(n1.out.drain<apply_backlog>("n3").empty()) << "an older version cannot read them";
 }
 
 TEST_F(raft_writes_test, patches_of_small_values_go_on_together_when_their_work_is_known) {

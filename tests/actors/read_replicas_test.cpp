@@ -17,7 +17,7 @@ class read_replicas : public testing::Test {
 protected:
   void SetUp() override {
     group.elect("n1");
-    ctx.level = levels::read_replicas;
+    ctx.level = feature_level_floor;
   }
   void maintain() {
     maintain_read_replicas(ctx);
@@ -38,7 +38,7 @@ protected:
 };
 
 TEST_F(read_replicas, a_replica_joins_only_at_its_feature_level_and_cannot_be_promoted) {
-  ctx.level = levels::read_replicas - 1;
+  ctx.level = feature_level_floor - 1;
   EXPECT_FALSE(joins(r1));
   ++ctx.level;
   EXPECT_FALSE(joins(node_of("n2", {2, 2})));
@@ -128,6 +128,7 @@ TEST_P(only_learners, a_learner_with_full_memory_stops_writes_but_a_replica_does
 TEST_P(only_learners, an_absent_learner_delays_an_upgrade_but_a_replica_does_not) {
   disk_space disk{ctx, snapshots};
   ctx.facts.applied = ctx.core->last_index();
+  ctx.facts.level = feature_level_floor;
   level_upgrade{ctx, disk}.advance();
   EXPECT_EQ(ctx.core->last_index() == ctx.facts.applied, is_learner);
 }

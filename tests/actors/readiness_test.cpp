@@ -14,10 +14,6 @@ protected:
     return why ? why->detail : "";
   }
   bool is_ready() const { return why_not(ctx, probe).empty(); }
-  void connect_n3(feature_level known) {
-    const node_id n3{"n3"};
-    ctx.peers.connect({n3, {}, true, *ctx.core->members().find(n3), {known, "other"}, incarnation_t{2}});
-  }
 
   const credentials probe{.caller = member_caller, .readiness_probe = true};
   raft_group group{"n1", "n2", "n3"};
@@ -28,23 +24,9 @@ TEST_F(readiness_test, a_new_cluster_is_ready_only_after_its_feature_level_was_r
   EXPECT_FALSE(is_ready());
   group.elect("n1");
   EXPECT_FALSE(is_ready());
-  EXPECT_EQ(why_not(ctx, {}), "") << "clients are served meanwhile";
-  ctx.peers.disconnect(node_id{"n3"}, true);
-  EXPECT_TRUE(why_not(ctx, probe).ends_with("not connected: n3"));
+  EXPECT_EQ(why_not(ctx, {}), "") << "clients read meanwhile";
   ctx.facts.level = feature_level_newest;
   EXPECT_TRUE(is_ready());
-}
-
-TEST_F(readiness_test, a_held_level_or_an_older_member_does_not_delay_readiness) {
-  group.elect("n1");
-  ctx.facts.level_held = true;
-  EXPECT_TRUE(is_ready());
-  ctx.facts.level_held = false;
-  connect_n3(ready_level - 1);
-  EXPECT_TRUE(is_ready());
-  ctx.facts.level = ready_level - 1;
-  ctx.peers.disconnect(node_id{"n3"}, true);
-  EXPECT_TRUE(is_ready()) << "while the older member is being upgraded";
 }
 
 TEST_F(readiness_test, an_upgrade_takes_no_node_out_of_service) {
@@ -65,8 +47,9 @@ TEST_F(readiness_test, with_a_held_level_only_members_are_served_before_the_firs
   EXPECT_TRUE(why_not(waiting, {}).ends_with("(troupe upgrade --release)"));
   EXPECT_NE(why_not(waiting, probe), "");
   EXPECT_EQ(why_not(waiting, {member_caller}), "");
+  waiting.facts.level = feature_level_floor;
   waiting.facts.access.apply({reset_administrator{token}}, index_t{1});
-  EXPECT_EQ(why_not(waiting, probe), "") << "an administrator of any origin will do, at any level";
+  EXPECT_EQ(why_not(waiting, probe), "") << "an administrator of any origin will do";
 }
 
 } // namespace

@@ -70,19 +70,11 @@ protected:
   void prepare(test_node& n) override {
     memory_quota::prepare(n);
     n.options.larger_quota_bytes = 3 * quota;
-    n.options.build.known_level = levels::larger_quota - 1;
   }
 };
 
-TEST_F(larger_quota, comes_with_its_feature_level) {
+TEST_F(larger_quota, replaces_the_quota_by_which_history_is_sized) {
   pass(2'500);
-  EXPECT_EQ(leader()->status().memory_quota, quota);
-  for (auto& n : nodes) {
-    crash(n);
-    n.options.build.known_level = levels::larger_quota;
-    restart(n);
-  }
-  pass(10'000);
   for (auto& n : nodes)
     EXPECT_EQ(n.status().memory_quota, 3 * quota) << n.name();
 }

@@ -54,7 +54,7 @@ texts texts_of(const std::vector<peer_message>& messages) {
 class send_queue_test : public testing::Test {
 protected:
   /// Returns what leaves at once.
-  texts add(peer_message m) { return texts_of(queue.add({std::move(m)}, levels::slices, 0).at_once); }
+  texts add(peer_message m) { return texts_of(queue.add({std::move(m)}, feature_level_floor, 0).at_once); }
   /// Delivers the next slice. Returns false if nothing is queued.
   bool deliver_slice() {
     const auto slice = queue.next_slice(frames + 1, 0);
@@ -77,11 +77,6 @@ protected:
   std::vector<peer_message> arrived;
 };
 
-TEST_F(send_queue_test, no_message_is_queued_below_the_feature_level_of_slices) {
-  EXPECT_EQ(texts_of(queue.add({append(4, 5)}, levels::slices - 1, 0).at_once), texts{"after 4: 1"});
-  EXPECT_EQ(drain(), texts{});
-}
-
 TEST_F(send_queue_test, small_messages_leave_at_once_and_unchanged) {
   EXPECT_EQ(add(append(4, 6, 100)), texts{"after 4: 2"});
   EXPECT_EQ(add(append(6, 6)), texts{"after 6: 0"});
@@ -90,13 +85,13 @@ TEST_F(send_queue_test, small_messages_leave_at_once_and_unchanged) {
 }
 
 TEST_F(send_queue_test, a_small_message_is_queued_if_the_pacing_window_is_full) {
-  const auto sorted = queue.add({proposal(100)}, levels::slices, pacing_window::bytes_min);
+  const auto sorted = queue.add({proposal(100)}, feature_level_floor, pacing_window::bytes_min);
   EXPECT_TRUE(sorted.at_once.empty());
   EXPECT_EQ(drain(), texts{"proposals"});
 }
 
 TEST_F(send_queue_test, a_queued_append_is_preceded_by_a_heartbeat_with_its_round_and_promise) {
-  const auto sorted = queue.add({append(4, 5)}, levels::slices, 0);
+  const auto sorted = queue.add({append(4, 5)}, feature_level_floor, 0);
   ASSERT_EQ(sorted.at_once.size(), 1U);
   const raft::append_request ahead{term_t{2}, {}, {}, index_t{3}, 7, true, {}, 300'000};
   EXPECT_EQ(std::get<raft::message>(sorted.at_once[0]), raft::message{ahead});
@@ -179,11 +174,11 @@ TEST_F(send_queue_test, a_new_term_drops_entries_and_keeps_proposals) {
 TEST_F(send_queue_test, a_full_queue_refuses_and_still_sends_heartbeats) {
   queue = send_queue{large * 3 / 2, 2};
   add(append(4, 5));
-  const auto sorted = queue.add({append(5, 6), proposal(1), proposal(2)}, levels::slices, 0);
+  const auto sorted = queue.add({append(5, 6), proposal(1), proposal(2)}, feature_level_floor, 0);
   EXPECT_EQ(texts_of(sorted.at_once), texts{"after 0: 0"});
   EXPECT_EQ(texts_of(sorted.refused), (texts{"after 5: 1", "proposals"}));
   EXPECT_EQ(drain(), (texts{"after 4: 1", "proposals"}));
-  EXPECT_TRUE(queue.add({append(5, 6)}, levels::slices, 0).refused.empty());
+  EXPECT_TRUE(queue.add({append(5, 6)}, feature_level_floor, 0).refused.empty());
 }
 
 struct transfer {
@@ -199,7 +194,7 @@ transfer send_over(std::size_t bytes_per_ms, std::int64_t round_trip_ms) {
     std::int64_t acknowledged_ms;
   };
   send_queue queue{limit, 100};
-  queue.add({proposal(8'000'000)}, levels::slices, 0);
+  queue.add({proposal(8'000'000)}, feature_level_floor, 0);
   std::deque<frame> frames;
   std::uint64_t sent = 0;
   std::size_t in_flight = 0;

@@ -38,6 +38,8 @@ struct wiring {
   std::map<std::string, incarnation_t> processes;
   std::map<std::string, feature_level> known_levels;
   std::set<std::pair<std::string, std::string>> cut;
+  /// Each first node has admitted the second, and so takes its consensus messages.
+  std::set<std::pair<std::string, std::string>> admitted;
   /// How many more pieces of snapshots pass; all after them are lost.
   std::size_t pieces_left = SIZE_MAX;
 
@@ -65,7 +67,7 @@ inline peer_link_actor::behavior_type wire(peer_link_actor::stateful_pointer<wir
       [](const link_frame&) {},
       [](const link_ack&) {},
       [=](const link_send& out) {
-        if (!w->passes(from, to)) return;
+        if (!w->passes(from, to) || !w->admitted.contains({to, from})) return;
         auto messages =
             decode_peer_messages(encode_peer_messages(out.messages, out.level), w->known_levels[to]);
         ASSERT_TRUE(messages) << messages.error().detail;
@@ -81,7 +83,12 @@ inline peer_link_actor::behavior_type wire(peer_link_actor::stateful_pointer<wir
         if (w->passes(from, to))
           self->send(w->peer_identities[to], handshake_received{address_of(from), out.message});
       },
-      [](const link_identity&) {},
+      [=](const link_identity& checked) {
+        if (checked.peer)
+          w->admitted.insert({from, to});
+        else
+          w->admitted.erase({from, to});
+      },
       [](const tick&) {},
   };
 }
@@ -275,6 +282,7 @@ private:
     wiring_->rafts[name_] = raft;
     wiring_->processes[name_] = options.incarnation;
     wiring_->known_levels[name_] = options.build.known_level;
+    std::erase_if(wiring_->admitted, [this](const auto& one) { return one.first == name_; });
     wiring_->peer_identities[name_] = peer_identity_;
     wiring_->storages[name_] = data.identity.storage;
     folder_.emplace(std::move(data.folder));

@@ -11,7 +11,10 @@ constexpr feature_level new_level = feature_level_first + 1;
 
 class upgrade_test : public cluster_test {
 protected:
-  void prepare(test_node& n) override { n.options.build.known_level = old_level; }
+  void prepare(test_node& n) override {
+    n.options.build.known_level = old_level;
+    n.options.build.floor = feature_level_first;
+  }
 
   void restart_as(test_node& n, feature_level known) {
     crash(n);
@@ -70,7 +73,7 @@ TEST_F(upgrade_test, an_operation_of_a_later_level_waits_for_it) {
   }
 }
 
-TEST_F(upgrade_test, a_transaction_that_only_reads_leaves_the_log_when_its_level_has_come) {
+TEST_F(upgrade_test, a_transaction_that_only_reads_leaves_no_entry_in_the_log) {
   const auto ask = [&](const request& r) { return wait_for(follower(), follower().ask(r)).value().body; };
   const auto run = [&](operation op, std::optional<idempotency_stamp> key = {}) {
     return ask({0, 5'000,
@@ -84,8 +87,6 @@ TEST_F(upgrade_test, a_transaction_that_only_reads_leaves_the_log_when_its_level
     EXPECT_EQ(std::get<get_result>(r.results.at(0)).found.value().value.view(), value);
     return leader()->status().last.value - before.value;
   };
-  EXPECT_EQ(entries_of({}), 1U);
-  EXPECT_EQ(std::get<refusal>(run(range_operation{})).kind, refusal_kind::not_possible);
   for (auto& n : nodes)
     restart_as(n, levels::rich_transactions), pass(3'000);
   ASSERT_EQ(levels(), set{levels::rich_transactions});

@@ -3,7 +3,9 @@
 `tests/compat --record RELEASE` has made the recordings in tests/lib/compat/releases.
 """
 
+import contextlib
 import copy
+import functools
 import re
 import sys
 import tarfile
@@ -98,12 +100,24 @@ def test_any_majority_of_a_stopped_cluster_serves_and_the_third_node_catches_up(
         assert_upgrade_ends(LAGGING, cluster, tokens)
 
 
+def is_held_below_the_floor(node):
+    with contextlib.suppress(ConnectionError):
+        answer = node.request("GET", "/readyz")
+        return answer.status == 503 and b"troupe upgrade --release" in answer.body
+    return False
+
+
 @pytest.mark.usefixtures("own_network")
 def test_a_held_cluster_keeps_its_level_until_it_is_released(tmp_path):
     with unpacked(HELD, tmp_path) as (cluster, tokens):
         cluster.token = tokens["admin"]
         take_data_directories(cluster, tmp_path)
-        start_and_compare(HELD, cluster.nodes, tokens)
+        for node in cluster.nodes:
+            node.start()
+        for node in cluster.nodes:
+            wait_until(functools.partial(is_held_below_the_floor, node), 30, "the node says why it is not ready")
+            assert_same_answers(HELD, "data-directory", asking(node, tokens))
+        assert node.request("PUT", "/v1/kv/new", b"value").status == 409
         status = cluster.leader().status()
         assert (status["feature_level"], status["feature_level_held"]) == (22, True)
         Cli(peers(cluster)).ok("upgrade", "--release")

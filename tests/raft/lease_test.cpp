@@ -281,29 +281,6 @@ TEST_F(other_settings, nodes_that_start_together_do_not_all_campaign_when_their_
   EXPECT_GE(after.size(), 4u);
 }
 
-TEST_F(other_settings, below_feature_level_2_there_is_no_lease) {
-  stage old({"n1", "n2", "n3"});
-  old.limits = s.limits;
-  old.level = 1;
-  old.enter_all();
-  old.elect("n1");
-  old.tick("n1", old.limits.heartbeat_ticks);
-  EXPECT_EQ(old.newest<append_request>("n1", "n2")->lease_promise_us, 0u);
-  old.settle();
-  old.read("n1", 7);
-  EXPECT_TRUE(old.at("n1").reads.empty());
-  old.settle();
-  // The level rises while n1 is the leader: only promises from now on count.
-  old.brain("n1").set_level(2);
-  old.read("n1", 8);
-  EXPECT_EQ(old.at("n1").reads.size(), 1u) << "only the confirmed one";
-  EXPECT_EQ(old.newest<append_request>("n1", "n2")->lease_promise_us, 800'000u);
-  old.settle();
-  old.propose("n1", {});
-  old.read("n1", 9);
-  EXPECT_EQ(old.at("n1").reads.back().ids, std::vector<std::uint64_t>{9});
-}
-
 TEST_F(other_settings, a_leader_below_feature_level_2_is_promised_the_own_time_out_as_ever) {
   restart_n2(7, 100'000);
   hear(append_request::promise_unstated);

@@ -50,6 +50,15 @@ TEST_F(check_hello_test, a_member_that_does_not_know_that_the_cluster_has_formed
       << "what it accepted, whatever the members are now";
 }
 
+TEST_F(check_hello_test, a_version_below_the_floor_gets_no_reply_while_it_knows_the_level_in_force) {
+  auto old = greeting(2);
+  old.known_level = 22;
+  const auto check = check_hello(known, old, 22, 24);
+  EXPECT_EQ(check.verdict, hello_verdict::old_version);
+  EXPECT_FALSE(check.reply);
+  EXPECT_TRUE(check_hello(known, old, 24, 24).reply);
+}
+
 TEST_F(check_hello_test, a_version_that_does_not_know_the_feature_level_is_refused) {
   auto old = greeting(2);
   old.known_level = 2;

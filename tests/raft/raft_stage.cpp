@@ -63,7 +63,6 @@ void stage::enter(const std::string& name, std::vector<std::uint64_t> terms, std
 void stage::emplace(const std::string& name, recovered r) {
   auto& brain = at(name).brain;
   brain.emplace(limits_of.contains(name) ? limits_of[name] : limits, node_id{name}, std::move(r), seed_++);
-  brain->set_level(level);
   process_ready(name);
 }
 

@@ -42,7 +42,6 @@ public:
 
   settings limits;                              ///< to be changed before the first enter()
   std::map<std::string, settings> limits_of;    ///< for the next start of nodes with other settings
-  feature_level level = 2;                      ///< in force on each node from its start on
   std::int64_t clock_us = 1;                    ///< the argument of every ready()
   std::map<std::string, std::int64_t> clock_ms; ///< the time for ticks and proposals of each node; else 0
 

@@ -138,7 +138,7 @@ node_plan cluster::plan_of(const std::string& name, const std::vector<std::strin
     p.clock_permille = random.between(lease_slowest_permille, lease_fastest_permille);
   else
     p.clock_permille = random.one_in(3) ? random.between(750, 1'300) : random.between(990, 1'010);
-  if (scenario_.upgrades) p.raft.build.known_level = version_before;
+  if (scenario_.upgrades) p.raft.build.known_level = p.raft.build.floor = version_before;
   p.sync_ms_max = random.pick(std::vector<std::int64_t>{0, 2, 10, 40});
   return p;
 }

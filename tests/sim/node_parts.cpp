@@ -120,6 +120,7 @@ void node::add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_
                    o.join = joins_;
                    o.identity = data->identity;
                    o.record = data->record;
+                   o.rebuilt = !data->recoveries.empty();
                    o.self = {id_, data->identity.storage, address_of(name()), name() + ":8000", true};
                    o.addresses = known_addresses();
                    o.fresh_cluster = cluster_id{9, number_ + 1};

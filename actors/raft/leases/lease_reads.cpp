@@ -28,8 +28,7 @@ std::optional<lease_times_request> question_of(const query& q) {
 
 bool lease_reads::accept(const request& r, const read_request& read, const answer_sink_actor& caller) {
   auto question = read.mode == consistency::linearizable ? question_of(read.body) : std::nullopt;
-  // Leaders of lower levels cannot be asked.
-  if (!question || ctx_.level < levels::lease_time_left) return false;
+  if (!question) return false;
   const auto leases = question->leases.empty() ? limits::leases_at_once_max : question->leases.size();
   if (!waiting_.has_room(leases)) return false;
   auto& w =

@@ -11,7 +11,6 @@ namespace troupe {
 
 void lease_renewals::accept(const request& r, const renew_leases_request& what,
                             const answer_sink_actor& caller) {
-  if (auto why = refusal_by_level(ctx_, what)) return ctx_.answers.refuse(caller, r.id, *std::move(why));
   // A lease_query without ids would list all leases.
   if (what.ids.empty())
     return ctx_.answers.refuse(caller, r.id,
@@ -55,10 +54,8 @@ void lease_renewals::count(const std::vector<lease_id>& leases, user_id of,
 
 void lease_renewals::accept_forwarded(const node_id& from, const forward_renewal& f) {
   if (!ctx_.leads()) return; // the follower sends it again to the next leader
-  // A follower that does not send at level 8 yet names no author, which then counts as anonymous.
   const auto& table = ctx_.facts.access;
-  if (ctx_.level >= levels::checked_renewals &&
-      (authorize(f.author) || table.rights_of(f.author)->leases_of() != f.leases_of)) {
+  if (authorize(f.author) || table.rights_of(f.author)->leases_of() != f.leases_of) {
     if (const auto* peer = ctx_.peers.find(from))
       ctx_.send(*peer, renewal_counted{f.process, f.number, table.version(), true});
     return;

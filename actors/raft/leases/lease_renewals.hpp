@@ -41,11 +41,11 @@ public:
       : ctx_(ctx), reads_(reads), counter_(std::move(counter)) {}
 
   /// Takes a client's renewal and submits it; `caller` is later answered with those of the leases that exist
-  /// and that it may use. Refuses it at once if it names no lease, the feature level has no leases, or too
+  /// and that it may use. Refuses it at once if it names no lease, or too
   /// many renewals wait. Precondition: the request's caller is authorised by this node's access table.
   void accept(const request& r, const renew_leases_request& what, const answer_sink_actor& caller);
   /// Counts a follower's renewal, and sends it a renewal_counted once a majority has confirmed the
-  /// leadership. From levels::checked_renewals on, if the caller is not authorised here or its
+  /// leadership. If the caller is not authorised here or its
   /// access_rights::leases_of() differs from the follower's, it counts nothing and answers at once with
   /// `rights_differ`. Ignores the renewal unless this node leads.
   void accept_forwarded(const node_id& from, const forward_renewal& f);

@@ -5,7 +5,7 @@
 namespace troupe {
 
 void renewal_answers::applied(const applied_notice& notice) {
-  facts_ = {notice.facts.applied, notice.facts.revision, notice.facts.compacted, notice.facts.level};
+  facts_ = {notice.facts.applied, notice.facts.revision, notice.facts.compacted};
   unapplied_.applied(facts_.applied);
   if (notice.all_leases) leases_.emplace();
   if (!leases_) return;
@@ -20,8 +20,7 @@ void renewal_answers::applied(const applied_notice& notice) {
 bool renewal_answers::may_share(const storage::lease_change& lease,
                                 const storage::access_rights& rights) const {
   const bool goes_by_keys = !lease.owner || (lease.shared && lease.keys != 0);
-  return facts_.level >= levels::shared_leases && goes_by_keys &&
-         (lease.keys == 0 || rights.write.covers(lease.first_key, lease.last_key + '\0'));
+  return goes_by_keys && (lease.keys == 0 || rights.write.covers(lease.first_key, lease.last_key + '\0'));
 }
 
 renewal_answers::verdict renewal_answers::judge(const std::vector<lease_id>& ids, index_t index,

@@ -58,7 +58,6 @@ private:
     index_t applied;
     revision_t revision;
     revision_t compacted;
-    feature_level level = feature_level_first;
   };
 
   std::optional<std::map<lease_id, storage::lease_change>> leases_; ///< none: nothing was applied yet

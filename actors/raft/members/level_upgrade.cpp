@@ -23,7 +23,6 @@ void level_upgrade::recorded(feature_level level) {
   recording_ = false;
   if (level <= ctx_.level) return; // the next advance() tries again
   ctx_.level = level;
-  if (ctx_.core) ctx_.core->set_level(level);
   spdlog::info("upgrade: feature level {} is in force", level);
 }
 
@@ -46,13 +45,13 @@ std::optional<feature_level> level_upgrade::known_to_all() const {
 void level_upgrade::raise() {
   // Entries that earlier leaders committed may hold the level, so apply them first.
   if (ctx_.facts.level_held || ctx_.facts.applied < ctx_.leader_since) return;
-  auto next = known_to_all();
-  if (!next || *next <= ctx_.facts.level) return;
+  // A member that does not know the floor cannot take part anyway.
+  const auto next = known_to_all().value_or(ctx_.options.build.floor);
+  if (next <= ctx_.facts.level) return;
   command c;
-  c.body = raise_feature_level{*next};
+  c.body = raise_feature_level{next};
   if (!proposer_.propose(c)) return;
-  spdlog::info("upgrade: every member supports feature level {}, raising it from {}", *next,
-               ctx_.facts.level);
+  spdlog::info("upgrade: raising the feature level from {} to {}", ctx_.facts.level, next);
 }
 
 } // namespace troupe

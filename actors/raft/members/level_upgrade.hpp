@@ -1,8 +1,8 @@
 #pragma once
 
 // Raises the feature level of the cluster (docs/internals/decisions/0016-feature-levels.md): the leader
-// proposes the next level when every member supports it, and each node uses an applied level as soon as its
-// node.id records it.
+// proposes the next level when every member supports it, and the floor without waiting for anybody. Each node
+// uses an applied level as soon as its node.id records it.
 
 #include "actors/raft/resources/disk_space.hpp"
 #include "actors/raft/serial_proposer.hpp"

@@ -34,7 +34,7 @@ bool update_read_replica(raft_context& ctx, const member& m, std::uint64_t silen
 } // namespace
 
 void maintain_read_replicas(raft_context& ctx) {
-  if (!ctx.leads() || ctx.cluster_level() < levels::read_replicas) return;
+  if (!ctx.leads() || ctx.is_below_floor()) return;
   const auto now = ctx.core->get_status();
   for (const auto& follower : now.followers)
     if (const auto& m = *now.members.find(follower.id); is_read_replica(m.storage))

@@ -19,9 +19,8 @@ void backup_flushes::ask_and_refuse_overdue() {
     const forward_flush flush{ctx_.options.incarnation, w.number};
     if (ctx_.leads())
       accept_forwarded(ctx_.options.self, flush);
-    else if (const auto* leader = ctx_.leader_link();
-             leader && !ctx_.send_if_known(*leader, flush, levels::backup_flushes))
-      waiting_.reply(w, not_possible("the leader's version is too old for this request; upgrade it"));
+    else if (const auto* leader = ctx_.leader_link())
+      ctx_.send(*leader, flush);
   });
 }
 
@@ -54,8 +53,7 @@ void backup_flushes::leader_changed() {
 
 void backup_flushes::answer_node(const node_id& to, flush_done done) {
   if (to == ctx_.options.self) return leader_answered(done);
-  if (const auto* peer = ctx_.peers.find(to))
-    ctx_.send_if_known(*peer, std::move(done), levels::backup_flushes);
+  if (const auto* peer = ctx_.peers.find(to)) ctx_.send(*peer, std::move(done));
 }
 
 } // namespace troupe

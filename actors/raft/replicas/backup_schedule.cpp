@@ -254,8 +254,7 @@ void backup_schedule::peer_reported(const node_id& from, const backup_progress& 
 void backup_schedule::maintain() {
   if (!is_on()) return;
   const auto tell = [this](const connected_peer& peer) {
-    ctx_.send_if_known(peer, backup_progress{status_, snapshots_.archived(), ctx_.options.backup.key_id},
-                       levels::replica_checks);
+    ctx_.send(peer, backup_progress{status_, snapshots_.archived(), ctx_.options.backup.key_id});
   };
   if (ctx_.leads())
     for (const auto& [id, peer] : ctx_.peers.connected())

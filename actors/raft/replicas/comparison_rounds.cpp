@@ -27,8 +27,8 @@ void comparison_rounds::begin(std::optional<comparison> first) {
     if (m.id == ctx_.options.self) continue;
     if (!ctx_.peers.is_connected(m))
       leave_out(m.id, "it is unreachable");
-    else if (!ctx_.send_if_known(*ctx_.peers.find(m.id), order, levels::replica_checks))
-      leave_out(m.id, "its version is too old");
+    else
+      ctx_.send(*ctx_.peers.find(m.id), order);
   }
   order_self_(order);
 }
@@ -64,7 +64,7 @@ void comparison_rounds::finish() {
   const comparison_done done{ended.order.of,
                              ended.first ? confirmed(ended.members, *ended.first, std::move(found)) : found};
   for (const auto& [id, peer] : ctx_.peers.connected())
-    ctx_.send_if_known(peer, done, levels::replica_checks);
+    ctx_.send(peer, done);
   tell_self_(done);
 }
 

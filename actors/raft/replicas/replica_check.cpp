@@ -31,11 +31,6 @@ replica_check::replica_check(raft_context& ctx, std::function<void()> own_state_
 
 void replica_check::accept(const request& r, const answer_sink_actor& caller) {
   if (!ctx_.has_leader()) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
-  if (const auto* leader = ctx_.leader_link(); leader && leader->build.known_level < levels::replica_checks)
-    return ctx_.answers.refuse(
-        caller, r.id,
-        not_possible("the version of the leader " + leader->identity.id.name +
-                     " is too old to compare replicas; troupe transfer chooses another"));
   if (waiting_.add(caller, r.id, r.timeout_ms, {})) ask_leader();
 }
 
@@ -44,7 +39,7 @@ void replica_check::ask_leader() {
   if (leading_ && ctx_.leads())
     leading_->ask();
   else if (const auto* leader = ctx_.leader_link())
-    ctx_.send_if_known(*leader, forward_verify{}, levels::replica_checks);
+    ctx_.send(*leader, forward_verify{});
 }
 
 void replica_check::accept_forwarded() {
@@ -68,7 +63,7 @@ void replica_check::hashed(const state_hashed& own) {
     leading_->own_revision(own.revision);
     leading_->answered(order.leader, answer);
   } else if (const auto* leader = ctx_.peers.find(order.leader)) {
-    ctx_.send_if_known(*leader, answer, levels::replica_checks);
+    ctx_.send(*leader, answer);
   }
 }
 
@@ -169,7 +164,7 @@ void replica_check::maintain() {
   if (reports_left_ == 0 && ctx_.replica == replica_state::agrees) return;
   reports_left_ -= std::min(reports_left_, 1U);
   for (const auto& [id, peer] : ctx_.peers.connected())
-    ctx_.send_if_known(peer, replica_report{ctx_.replica, compared_unix_ms_}, levels::replica_checks);
+    ctx_.send(peer, replica_report{ctx_.replica, compared_unix_ms_});
 }
 
 void replica_check::describe(cluster_status& status) const {

@@ -9,17 +9,11 @@ namespace troupe {
 
 namespace {
 
-std::optional<refusal> find_certified(const storage::access_table& table, feature_level level,
-                                      credentials& from) {
+std::optional<refusal> find_certified(const storage::access_table& table, credentials& from) {
   const auto name = from.certified_name.view();
-  // A member of an older version would not know the author of a write.
-  const bool understood = level >= levels::certificate_users;
-  const auto found = understood ? table.certified_caller(name) : std::nullopt;
+  const auto found = table.certified_caller(name);
   from.caller = found.value_or(anonymous_caller);
   if (found || !table.on_since()) return std::nullopt;
-  if (!understood)
-    return not_possible("the cluster is at feature level " + std::to_string(level) +
-                        ", which does not support certificate authentication; troupe upgrade shows why");
   return refusal{refusal_kind::unauthenticated, 0,
                  "the certificate names " + quoted_key(name) + ", and there is no such user"};
 }
@@ -40,7 +34,7 @@ std::optional<refusal> check_access(const storage::access_table& table, feature_
     if (left_ms < r.timeout_ms && shows_keys(r)) r.timeout_ms = static_cast<std::uint32_t>(left_ms);
     r.from.caller = shown->id();
   } else if (!r.from.certified_name.empty()) {
-    if (auto why = find_certified(table, level, r.from)) return why;
+    if (auto why = find_certified(table, r.from)) return why;
   }
   return storage::authorize(table, r, level);
 }

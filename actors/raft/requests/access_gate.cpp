@@ -3,6 +3,8 @@
 #include "actors/raft/requests/access_check.hpp"
 #include "actors/raft/requests/model_checks.hpp"
 #include "actors/raft/requests/refusals.hpp"
+#include "command/codec.hpp"
+#include "command/command_pieces.hpp"
 
 #include <algorithm>
 
@@ -15,12 +17,21 @@ bool has_vectors(const request& r) {
   return write && (write->embed || write->checks != checked_vectors::none);
 }
 
+/// Below the floor, clients only read. Members also write, and so can whoever may release a held level.
+bool lacks_floor(const raft_context& ctx, const request& r) {
+  if (!ctx.is_below_floor()) return false;
+  const auto* write = std::get_if<write_request>(&r.body);
+  if (write == nullptr) return std::holds_alternative<renew_leases_request>(r.body);
+  if (refusal_by_level(ctx, write->command)) return true;
+  const auto bytes = write->command.view();
+  return r.from.caller != member_caller && !has_body<hold_feature_level>(bytes) &&
+         !read_only_transaction(bytes);
+}
+
 /// Returns whether the request would be refused at the cluster's feature level as this node knows it.
 bool is_above_level(const raft_context& ctx, const request& r) {
-  if (const auto* write = std::get_if<write_request>(&r.body))
-    return refusal_by_level(ctx, write->command).has_value();
-  const auto* renewal = std::get_if<renew_leases_request>(&r.body);
-  return renewal != nullptr && refusal_by_level(ctx, *renewal);
+  const auto* write = std::get_if<write_request>(&r.body);
+  return lacks_floor(ctx, r) || (write != nullptr && refusal_by_level(ctx, write->command));
 }
 
 refusal not_caught_up() {
@@ -86,7 +97,6 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
 }
 
 void access_gate::defer(request&& r, const answer_sink_actor& caller, deferral reason) {
-  if (!rule_for(reason).waits) return ctx_.answers.refuse(caller, r.id, not_caught_up());
   const bool doubtful = rule_for(reason).is_doubtful;
   std::size_t count = 1;
   auto bytes = command_bytes_of(r);
@@ -120,6 +130,7 @@ void access_gate::decide(waiting_request& w) {
   caught_up_ = true;
   w.what.from.unix_ms += w.due.elapsed_ms(ctx_.now_ms); // the token has aged
   if (auto why = check(w.what)) return deny(ctx_, w.what, w.caller, *std::move(why));
+  if (lacks_floor(ctx_, w.what)) return ctx_.answers.refuse(w.caller, w.what.id, floor_not_reached(ctx_));
   if (auto why = unfit_vectors(ctx_, w.what))
     return why->kind == refusal_kind::invalid ? ctx_.answers.refuse(w.caller, w.what.id, *std::move(why))
                                               : deny(ctx_, w.what, w.caller, *std::move(why));
@@ -144,7 +155,8 @@ bool access_gate::advance() {
   if (waiting_.empty()) return false;
   ask_read_index();
   const auto decided = std::erase_if(waiting_, [this](auto& w) {
-    const bool ready = w.index && *w.index <= ctx_.facts.applied && !model_.is_awaited_by(w.what);
+    const bool ready = w.index && *w.index <= ctx_.facts.applied && !model_.is_awaited_by(w.what) &&
+                       (ctx_.facts.level_held || !lacks_floor(ctx_, w.what));
     if (ready) decide(w);
     return ready;
   });
@@ -172,6 +184,7 @@ void access_gate::refuse_overdue() {
     auto why = ctx_.has_leader() ? not_caught_up() : no_leader_known(ctx_);
     if (w.index && *w.index <= ctx_.facts.applied && model_.is_awaited_by(w.what))
       why.detail = "the leader has not given the cluster its embedding model yet";
+    if (lacks_floor(ctx_, w.what)) why = floor_not_reached(ctx_);
     ctx_.answers.refuse(w.caller, w.what.id, std::move(why));
     return true;
   });

@@ -38,8 +38,7 @@ public:
   /// True: go on with the request, whose `from.caller` is set. False: the gate refuses it or passes it on,
   /// now or later.
   bool admit(request& r, const answer_sink_actor& caller);
-  /// Refuses the request, or lets it wait until the node has caught up, as the rule for the reason says. It
-  /// is judged again then.
+  /// Lets the request wait until the node has caught up, if there is room. It is judged again then.
   void defer(request&& r, const answer_sink_actor& caller, deferral reason);
   /// Call after each event. Returns whether it has passed requests on.
   bool advance();

@@ -12,7 +12,7 @@ bool apply_backlogs::is_voter(const node_id& id) const {
 void apply_backlogs::tell_peers(bool has_backlog) {
   if (std::exchange(has_backlog_, has_backlog) == has_backlog) return;
   for (const auto& one : ctx_.peers.connected())
-    ctx_.send_if_known(one.second, apply_backlog{has_backlog}, levels::apply_backlogs);
+    ctx_.send(one.second, apply_backlog{has_backlog});
 }
 
 void apply_backlogs::applied() {

@@ -85,7 +85,6 @@ void client_reads::accept(const request& r, const read_request& q, const answer_
 
 bool client_reads::accept_read_only(const request& r, const write_request& w,
                                     const answer_sink_actor& caller) {
-  if (ctx_.cluster_level() < levels::rich_transactions) return false;
   auto t = read_only_transaction(w.command.view());
   if (!t) return false;
   const auto bytes = w.command.size() + bytes_of_parts(*t);

@@ -8,23 +8,17 @@ namespace troupe {
 
 namespace {
 
-/// `keeps_vectors` is false for etcd's puts in a cluster that cannot keep vectors yet.
-void lower_transaction(transaction& t, bool keeps_vectors) {
+void lower_transaction(transaction& t) {
   for (auto& one : t.compares)
     if (one.target == compare_target::number) one.target = compare_target::value;
   for (auto* branch : {&t.success, &t.failure})
     for (auto& op : *branch) {
-      if (auto* nested = std::get_if<transaction>(&op)) lower_transaction(*nested, keeps_vectors);
-      if (auto* put = std::get_if<put_operation>(&op)) {
-        put->drop_vector = false;
-        put->keep_vector = put->keep_vector && keeps_vectors;
-      }
+      if (auto* nested = std::get_if<transaction>(&op)) lower_transaction(*nested);
+      if (auto* put = std::get_if<put_operation>(&op)) put->drop_vector = false;
     }
 }
 
 void add_configured_model(const raft_context& ctx, std::optional<embedding_model>& model) {
-  // Settings that were read say `"model": null`, and can be written back at any level.
-  if (model == embedding_model{} && ctx.cluster_level() < levels::collection_models) model.reset();
   for (const auto& known : ctx.options.models)
     if (!known.alias.empty() && model == named_model(known.alias))
       model = known.at_level(ctx.cluster_level());
@@ -72,8 +66,7 @@ std::variant<blob, refusal> fitted_command(const raft_context& ctx, const write_
   if (!decoded) return write.command;
   if (lacks_tags)
     if (auto why = check_tag_here(ctx, *decoded, caller)) return *std::move(why);
-  if (auto* t = std::get_if<transaction>(&decoded->body))
-    lower_transaction(*t, level >= levels::kept_vectors || write.checks != checked_vectors::none);
+  if (auto* t = std::get_if<transaction>(&decoded->body)) lower_transaction(*t);
   if (auto* change = std::get_if<collection_change>(&decoded->body)) {
     if (write.omits_prefix) change->kept |= setting_named("prefix");
     if (change->settings) add_configured_model(ctx, change->settings->model);

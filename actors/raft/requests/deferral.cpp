@@ -30,7 +30,6 @@ bool may_be_ignored(const credentials& from) {
 } // namespace
 
 std::optional<deferral> why_not_yet(const request& r, const node_progress& node) {
-  if (node.lacks_level && node.joins) return deferral::level_while_joining;
   if (may_be_ignored(r.from) && !node.access_is_on &&
       ((node.joins && !std::holds_alternative<status_request>(r.body)) ||
        (!node.caught_up && !works_without_leader(r))))

@@ -11,9 +11,6 @@
 namespace troupe {
 
 enum class deferral : std::uint8_t {
-  /// It needs a higher feature level than a joining node has heard of. It must not wait: the front end has
-  /// translated it for a level that the cluster may have left long ago.
-  level_while_joining,
   /// The access table may be one from before access control, which would ignore its credentials.
   access_control_may_be_on,
   level,            ///< It needs a higher feature level than this node has heard of.
@@ -26,7 +23,6 @@ enum class deferral : std::uint8_t {
 };
 
 struct deferral_rule {
-  bool waits = true;     ///< false: it is refused at once, and the client asks another node
   bool is_judged = true; ///< It is judged first, so that a denial which nothing can lift comes at once.
   bool is_doubtful =
       false; ///< It waits apart, with those that will probably be refused or that anybody may send.
@@ -34,7 +30,6 @@ struct deferral_rule {
 
 constexpr deferral_rule rule_for(deferral reason) {
   switch (reason) {
-  case deferral::level_while_joining: return {.waits = false, .is_judged = false};
   case deferral::access_control_may_be_on: return {.is_judged = false, .is_doubtful = true};
   case deferral::level:
   case deferral::own_access:

@@ -1,7 +1,5 @@
 #include "actors/raft/requests/first_model.hpp"
 
-#include "actors/raft/readiness.hpp"
-
 #include <spdlog/spdlog.h>
 
 namespace troupe {
@@ -22,9 +20,7 @@ void first_model::time_passed() {
 
 bool first_model::can_be_set() const {
   if (ctx_.options.model_needs_empty_cluster && ctx_.facts.revision) return false;
-  const bool lacks_level =
-      ctx_.options.models.front().has_text_settings() && ctx_.cluster_level() < levels::embedding_settings;
-  return !(lacks_level && ctx_.core && level_is_kept_below(ctx_, levels::embedding_settings));
+  return !(ctx_.is_below_floor() && ctx_.facts.level_held);
 }
 
 bool first_model::depends_on_model(const request& r) {

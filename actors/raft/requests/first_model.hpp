@@ -26,7 +26,7 @@ public:
 private:
   bool is_awaited() const { return expected_ && !ctx_.facts.has_model && can_be_set(); }
   /// Returns whether the leader can be expected to set the model. It cannot if the model is only for an empty
-  /// cluster and this one has data, or if the model needs a feature level that takes an operator to reach.
+  /// cluster and this one has data, or if the feature level is held below the floor.
   bool can_be_set() const;
   /// Returns true for a write that is embedded or has its vectors checked, for a linearizable search that is
   /// by meaning or is a readiness probe, and for a collections_request.

@@ -29,6 +29,8 @@ refusal no_leader_known(const raft_context& ctx) {
     if (!f.missing.empty()) why += "; missing: " + f.missing;
     if (!f.problem.empty()) why += "; " + f.problem;
   }
+  if (ctx.is_below_floor() && (ctx.cluster_level() > feature_level_first || ctx.facts.revision))
+    why += "; nodes before 0.6.0 do not count, so upgrade all of them";
   if (!ctx.options.address_problem.empty()) why += "; " + ctx.options.address_problem;
   return {refusal_kind::no_leader, 500, why + "; the request was not applied"};
 }
@@ -49,9 +51,12 @@ std::optional<refusal> refusal_by_level(const raft_context& ctx, const blob& com
                       ", which does not support this command; troupe upgrade shows why");
 }
 
-std::optional<refusal> refusal_by_level(const raft_context& ctx, const renew_leases_request& /*renewal*/) {
-  if (ctx.cluster_level() >= levels::expiry) return std::nullopt;
-  return not_possible("the cluster's feature level does not support leases yet");
+refusal floor_not_reached(const raft_context& ctx) {
+  const auto needs = "writes need feature level " + std::to_string(ctx.options.build.floor) +
+                     ", and the cluster is at " + std::to_string(ctx.cluster_level());
+  if (ctx.facts.level_held) return not_possible(needs + " and held there (troupe upgrade --release)");
+  if (!ctx.has_leader()) return no_leader_known(ctx);
+  return {refusal_kind::not_ready, 1'000, needs + " until the leader has raised it"};
 }
 
 refusal refused_for(const raft_context& ctx, resource_limit reached) {

@@ -20,8 +20,8 @@ refusal not_possible(std::string why);
 /// Returns a refusal if the cluster's feature level is too low for this encoded command. The level of this
 /// node's version does not count, because every member applies the entry.
 std::optional<refusal> refusal_by_level(const raft_context& ctx, const blob& command);
-/// Returns a refusal if the cluster's feature level has no leases.
-std::optional<refusal> refusal_by_level(const raft_context& ctx, const renew_leases_request& renewal);
+/// Says what a cluster below the floor waits for. It is of the kind not_possible if the level is held.
+refusal floor_not_reached(const raft_context& ctx);
 /// `resource_limit::none`: overloaded().
 refusal refused_for(const raft_context& ctx, resource_limit reached);
 

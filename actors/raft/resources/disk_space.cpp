@@ -29,7 +29,7 @@ void disk_space::state_health(const connected_peer& to) {
 }
 
 void disk_space::peer_connected(const connected_peer& peer) {
-  if (states_health()) state_health(peer);
+  state_health(peer);
 }
 
 void disk_space::peer_reported(const node_id& peer, bool disk_full) {
@@ -45,9 +45,8 @@ bool disk_space::is_full(const node_id& member) const {
 }
 
 void disk_space::tell_peers() {
-  if (states_health())
-    for (auto& [id, peer] : ctx_.peers.connected())
-      state_health(peer);
+  for (auto& [id, peer] : ctx_.peers.connected())
+    state_health(peer);
 }
 
 void disk_space::maintain() {

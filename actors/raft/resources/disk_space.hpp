@@ -29,8 +29,6 @@ public:
   bool is_full(const node_id& member) const;
 
 private:
-  /// Nodes of feature level 1 are told only while the disk is full.
-  bool states_health() const { return ctx_.log.disk_full || ctx_.level >= levels::shared_memory_quota; }
   void state_health(const connected_peer& to);
   void free_space();
   void transfer_leadership();

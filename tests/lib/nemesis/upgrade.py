@@ -9,6 +9,7 @@ import subprocess
 import tempfile
 import time
 
+from support.deadline import wait_until
 from support.other_commit import build_commit, last_release, releases, short_name
 from support.programs import CHECKOUT, build_missing, program
 
@@ -44,7 +45,7 @@ def parse(arguments):
 def kinds_from(commit):
     """A running cluster is upgraded from the last release, and a stopped one from any."""
     is_recent = subprocess.run(["git", "-C", CHECKOUT, "merge-base", "--is-ancestor", last_release(), commit], check=False).returncode == 0
-    return (WhileItWorks, WithAStop) if is_recent else (WithAStop,)
+    return (WhileItWorks, WithAStop) if is_recent else (WithAStopAfterAMistake,)
 
 
 def trouped_of(commit):
@@ -168,6 +169,22 @@ class WithAStop(Upgrade):
         self.say("all nodes were stopped and run this version")
         time.sleep(self.options.pause_s)
         self.compare()
+
+
+class WithAStopAfterAMistake(WithAStop):
+    """First replaces one node of a running cluster that is too old for that. The others have to go on."""
+
+    def _break_things(self):
+        node, *others = self.cluster.nodes
+        self.work()
+        node.terminate()
+        node.program = self.this
+        node.start()
+        wait_until(lambda: "stop all nodes and upgrade them together" in node.process.log(), 30, "the advice")
+        self.work()
+        assert all(other.alive_or_fail() for other in others) and not node.ready()
+        self.say(f"{node.id} runs this version alone, and says what to do")
+        super()._break_things()
 
 
 def judged(kind, options, network, earlier):

@@ -23,7 +23,6 @@ void node::start() {
   found.may_have_promised = found.last_index > index_t{1} || found.state.term > term_t{1};
   limits_ = around_.settings_at_start();
   core_.emplace(limits_, id_, std::move(found), around_.dice.next());
-  core_->set_level(node_level);
   led_ = false;
   process_ready();
 }

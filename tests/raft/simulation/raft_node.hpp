@@ -31,7 +31,7 @@ struct surroundings {
   unsigned fastest_clock;
 };
 
-/// Feature level in force.
+/// The feature level at which messages are encoded.
 inline constexpr feature_level node_level = 2;
 
 /// The length of a time unit on a correct clock. The longest lease promise lasts 40 units.

@@ -21,10 +21,13 @@ namespace troupe {
 /// next_action() until there is none. An action may cause further events. The gate itself calls only the
 /// functions that answer its questions, such as search::parts, and those must cause no event.
 ///
-/// A search waits for a thread, for a writer of its parts, and for the earlier changes of its parts. It
-/// passes such a change, which means that it runs first, if the change has to wait long anyway. A search that
-/// needs a second turn is slow. It has to give up and begin again if too many are slow, or if it has passed a
-/// change and holds that up. A search is refused only if the gate is full(), or if its time ends first.
+/// A search waits for a thread, for a writer of its parts, for the earlier changes of its parts, and while
+/// the index has half of a transaction. It passes such a change, which means that it runs first, if the
+/// change has to wait long anyway. It then has to give up when it holds that change up, or after
+/// passing_turns_max turns. A search that needs a second turn is slow, and has to give up at that point if
+/// too many are. One that has given up begins again as soon as there is room for a slow one, without waiting
+/// for a thread. A search is refused only if the gate is full(), or if its time ends first; close() drops all
+/// that wait.
 ///
 /// A reader is open from its beginning until end() or repeat(). The gate has one owner.
 class index_gate {

@@ -66,6 +66,22 @@ TEST_F(write_admission_test, costly_writes_keep_their_order_and_light_ones_pass_
   EXPECT_EQ(admitted(), "c");
 }
 
+TEST_F(write_admission_test, a_waiting_write_that_cannot_grow_the_state_passes_one_that_waits_for_memory) {
+  EXPECT_EQ(add('a', {.bytes = 10, .work = window}), "go");
+  EXPECT_EQ(add('b', {.bytes = 10, .work = window}), "wait");
+  EXPECT_EQ(add('d', {.bytes = 10, .work = window, .may_grow = false}), "wait");
+  admission_.set_room({.bytes = 0});
+  EXPECT_EQ(end('a'), "d");
+}
+
+TEST_F(write_admission_test, writes_that_cannot_grow_the_state_do_not_keep_a_large_one_waiting) {
+  admission_.set_room({.bytes = 100});
+  EXPECT_EQ(add('a', {10}), "go");
+  EXPECT_EQ(add('b', {500}), "wait");
+  EXPECT_EQ(add('d', {.bytes = 10, .may_grow = false}), "go");
+  EXPECT_EQ(end('a'), "b");
+}
+
 TEST_F(write_admission_test, a_write_that_turns_out_to_be_light_leaves_the_queue) {
   for (const char name : {'a', 'b', 'c', 'd'})
     add(name, {.work = std::nullopt});

@@ -39,9 +39,10 @@ bool write_admission::waits_for_memory(ticket waiting) const {
 }
 
 write_admission::share write_admission::admit(const write_cost& cost, bool is_of_reserve) {
-  const share taken{cost.bytes, cost.computed_bytes, work_of(cost), is_of_reserve};
+  const share taken{cost.bytes, cost.computed_bytes, work_of(cost), is_of_reserve, cost.may_grow};
   ++admitted_count_;
-  (is_of_reserve ? reserve_held_ : admitted_.bytes) += taken.bytes;
+  unanswered_bytes_ += taken.bytes;
+  if (cost.may_grow) (is_of_reserve ? reserve_held_ : admitted_.bytes) += taken.bytes;
   admitted_.computed_bytes += taken.computed_bytes;
   admitted_.work += taken.work;
   if (is_of_reserve)
@@ -53,14 +54,15 @@ write_admission::share write_admission::admit(const write_cost& cost, bool is_of
 
 void write_admission::end(const share& held) {
   --admitted_count_;
-  (held.is_of_reserve ? reserve_held_ : admitted_.bytes) -= held.bytes;
+  unanswered_bytes_ -= held.bytes;
+  if (held.may_grow) (held.is_of_reserve ? reserve_held_ : admitted_.bytes) -= held.bytes;
   admitted_.computed_bytes -= held.computed_bytes;
   admitted_.work -= held.work;
 }
 
 std::variant<write_admission::share, write_admission::ticket, write_admission::refused>
 write_admission::add(const write_cost& cost) {
-  const auto bytes = admitted_.bytes + reserve_held_ + waiting_bytes_;
+  const auto bytes = unanswered_bytes_ + waiting_bytes_;
   if (admitted_count_ + queue_.size() + lane_.size() >= count_max_ ||
       (bytes != 0 && bytes + cost.bytes > bytes_max_))
     return refused{};
@@ -76,6 +78,7 @@ write_admission::add(const write_cost& cost) {
     return refused{};
   waiting_bytes_ += cost.bytes;
   (is_light ? lane_ : queue_).emplace(++last_ticket_, cost);
+  if (!cost.may_grow) not_growing_.insert(last_ticket_);
   return last_ticket_;
 }
 
@@ -91,13 +94,18 @@ std::optional<std::pair<write_admission::ticket, write_admission::share>> write_
     remove(first);
     return {{first, admit(cost)}};
   }
-  return std::nullopt;
+  if (!has_older || not_growing_.empty()) return std::nullopt;
+  const auto passing = *not_growing_.begin();
+  const auto cost = (lane_.contains(passing) ? lane_ : queue_).at(passing);
+  remove(passing);
+  return {{passing, admit(cost)}};
 }
 
 void write_admission::remove(ticket waiting) {
   auto& from = lane_.contains(waiting) ? lane_ : queue_;
   waiting_bytes_ -= from.at(waiting).bytes;
   from.erase(waiting);
+  not_growing_.erase(waiting);
 }
 
 std::vector<write_admission::ticket> write_admission::to_estimate() {

@@ -8,19 +8,22 @@
 //   yet, so the admitted ones have to fit.
 //
 // A write that lacks either waits: a light one in the lane, and any other in the queue. Each of the two keeps
-// its order, and memory goes to the older of their first writes. While a write waits for memory, later ones
-// do too, with two exceptions. One that cannot grow the state goes at once, even beyond the window, because
-// it may make room. And small light ones go on until they have used up a reserve.
+// its order, and memory goes to the older of their first writes. While memory is short, for a write itself or
+// for an earlier one, there are two exceptions. One that cannot grow the state goes at once, even beyond the
+// window, because it may make room. And small light ones that compute no value go as they arrive, until they
+// have used up a reserve.
 //
 // A write is refused if there are too many unanswered writes, or too many bytes of them, or if it would have
-// to wait and the waiting ones have too many bytes. Whoever owns a waiting write also refuses it when its
-// time is over, or when the memory is full and it could grow the state.
+// to wait behind others that have too many bytes. Whoever owns a waiting write also refuses it when its time
+// is over, or when the memory is full and it could grow the state. The leader may still refuse an admitted
+// one.
 
 #include "storage/state/work.hpp"
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <variant>
 #include <vector>
 
@@ -41,9 +44,9 @@ struct write_work_limits {
       20'000'000; ///< for all admitted writes that are not light; one alone may exceed it
 };
 
-/// What the node's memory allows at the moment. One write alone may exceed each, unless that is 0.
+/// What the node's memory allows at the moment. One write alone may exceed the first two, unless one is 0.
 struct write_room {
-  std::size_t bytes = SIZE_MAX;          ///< of the admitted commands
+  std::size_t bytes = SIZE_MAX;          ///< of the admitted commands that may grow the state
   std::size_t computed_bytes = SIZE_MAX; ///< of the admitted writes
   std::size_t waiting_bytes = SIZE_MAX;  ///< The waiting commands may also have what is left of `bytes`.
   /// It is renewed when a write has had room again, so small writes cannot keep the others waiting for ever.
@@ -63,12 +66,13 @@ public:
     std::size_t computed_bytes = 0;
     storage::work_t work = 0; ///< of the window
     bool is_of_reserve = false;
+    bool may_grow = true;
   };
   /// Names a waiting write. Later writes have larger ones.
   using ticket = std::uint64_t;
   struct refused {};
 
-  /// The first two bound all unanswered writes, and `bytes_max` also their computed bytes.
+  /// The first two bound all unanswered writes. `bytes_max` also bounds write_room::computed_bytes.
   write_admission(std::size_t count_max, std::size_t bytes_max, write_work_limits work)
       : count_max_(count_max), bytes_max_(bytes_max), limits_(work) {}
 
@@ -113,13 +117,15 @@ private:
   write_room room_;
   storage::work_t work_of_peers_ = 0;
 
-  share admitted_; ///< the sum of all shares, without the bytes of the reserve
+  share admitted_; ///< the sum of all shares, but only with the bytes that count towards the room
   std::size_t admitted_count_ = 0;
-  std::size_t reserve_held_ = 0; ///< by unanswered writes
-  std::size_t reserve_used_ = 0; ///< by those, and by all others since a write last had room
+  std::size_t unanswered_bytes_ = 0; ///< of all shares
+  std::size_t reserve_held_ = 0;     ///< by unanswered writes
+  std::size_t reserve_used_ = 0;     ///< by those, and by all others since a write last had room
 
   waiting_writes queue_;
   waiting_writes lane_;
+  std::set<ticket> not_growing_; ///< those of both that cannot grow the state
   std::size_t waiting_bytes_ = 0;
   ticket last_ticket_ = 0;
   ticket estimated_upto_ = 0;

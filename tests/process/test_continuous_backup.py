@@ -61,13 +61,19 @@ def spans(cli, target):
     return json.loads(cli.ok("--output", "json", "backups", "list", str(target)))["clusters"][0]["spans"]
 
 
-def restore_as_new(make_cluster, *arguments):
+def restore_as_new(make_cluster, *arguments, releases_level=False):
     cluster = make_cluster(size=1)
     node = cluster.nodes[0]
     cli = Cli(peers(cluster))
     said = cli.ok("restore", *arguments, "--new-dir", str(node.data_dir), "--node", "n1", "--peer", peers(cluster)[0],
                   "--http", node.address, "--ignore-running").decode()
-    return cluster.start(), cli, said
+    if not releases_level:
+        return cluster.start(), cli, said
+    node.start()
+    wait_until(node.status, 30, "the node answers")
+    cli.ok("upgrade", "--release")
+    node.wait_ready()
+    return cluster, cli, said
 
 
 def test_restore_missing_only_undoes_a_deletion_and_keeps_newer_values(start, target):
@@ -146,8 +152,9 @@ def test_an_encrypted_archive_needs_its_key_and_verify_finds_a_changed_byte(star
 def test_an_archive_of_0_4_0_is_restored_across_feature_levels(make_cluster, tmp_path, moment, expected):
     with tarfile.open(CHECKOUT / "tests" / "data" / "archive-0.4.0.tar.xz") as packed:
         packed.extractall(tmp_path)
+    # Its level was held at first, and a backup keeps that.
     _, cli, _ = restore_as_new(make_cluster, "--from", str(tmp_path / "archive"),
-                               "--key-file", str(tmp_path / "backup.key"), *moment)
+                               "--key-file", str(tmp_path / "backup.key"), *moment, releases_level=True)
     assert contents(cli) == expected
     assert b"shop" in cli.ok("collection", "list")
 

@@ -110,7 +110,15 @@ def lost_keys(report):
     return set(re.findall(r"LOST KEY +(.*)", report))
 
 
-def check_start_and_recovery(node, values, kind, tmp_path):
+def do_harm(harm, node, kind, dice):
+    """Returns the size of the table of values that it has damaged, or 0."""
+    path = dice.choice(KINDS[kind](node))
+    size = path.stat().st_size
+    harm(path, dice)
+    return size if kind == "values" else 0
+
+
+def check_start_and_recovery(node, values, kind, tmp_path, damaged_bytes):
     """Returns whether the damage mattered."""
     before = stored_files(node)
     has_started = starts(node)
@@ -127,7 +135,9 @@ def check_start_and_recovery(node, values, kind, tmp_path):
         return True
     lost = lost_keys(recover(node, tmp_path))
     assert served(node) == {key: value for key, value in values.items() if key not in lost}
-    assert lost == unreadable if has_started else len(lost) <= (7 if kind == "values" else 0)
+    assert not has_started or lost == unreadable
+    # Noise cannot be compressed, so no more can be lost than the damaged table had room for.
+    assert sum(len(values[key]["noise"]) // 2 for key in lost) <= damaged_bytes
     node.kill()
     return True
 
@@ -143,8 +153,7 @@ def test_damage_while_a_node_is_stopped_is_harmless_or_reported(make_cluster, tm
     for harm in HARMS.values():
         shutil.rmtree(node.data_dir)
         shutil.copytree(tmp_path / "intact", node.data_dir)
-        harm(dice.choice(KINDS[kind](node)), dice)
-        check_start_and_recovery(node, values, kind, tmp_path)
+        check_start_and_recovery(node, values, kind, tmp_path, do_harm(harm, node, kind, dice))
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -157,9 +166,8 @@ def test_damage_while_a_node_is_running_is_harmless_or_reported(make_cluster, tm
         values = fill(node, dice)
         snapshot(node)
         harm = list(HARMS)[(seed + number) % len(HARMS)]
-        HARMS[harm](dice.choice(KINDS[kind](node)), dice)
-        cases.append((node, values, kind, harm))
-    for node, values, kind, harm in cases:
+        cases.append((node, values, kind, harm, do_harm(HARMS[harm], node, kind, dice)))
+    for node, values, kind, harm, damaged_bytes in cases:
         with contextlib.suppress(AssertionError):  # damage to unused bits is not reported
             wait_until(lambda: "DAMAGED" in node.log_path.read_text(), 0 if kind == "others" else 30, "the check")
         was_reported = "DAMAGED" in node.log_path.read_text()
@@ -168,7 +176,7 @@ def test_damage_while_a_node_is_running_is_harmless_or_reported(make_cluster, tm
             assert f"{len(values)} keys" in troupe("backups", "verify", tmp_path / "backup")
         unreadable_keys(node, values)
         node.kill()
-        assert not check_start_and_recovery(node, values, kind, tmp_path) or was_reported, (kind, harm)
+        assert not check_start_and_recovery(node, values, kind, tmp_path, damaged_bytes) or was_reported, (kind, harm)
 
 
 @pytest.fixture

@@ -30,7 +30,8 @@ def test_a_delete_with_an_unsupported_body_condition_or_parameter_is_refused(clu
     refused = manage(cluster, line, {"dry_run": True}, 400)
     assert ("POST /v1/search/delete" in refused["detail"]) == path.startswith("kv")
     manage(cluster, line + ("&" if "?" in line else "?") + "dry_run=true", status=400)
-    ask(cluster.nodes[0], cluster.token, line, None, 412 if path == "kv/s/1" else 400, {"If-Match": '"999999"'})
+    has_no_tag = path.startswith(("kv?", "leases", "tokens"))
+    ask(cluster.nodes[0], cluster.token, line, None, 400 if has_no_tag else 412, {"If-Match": '"999999"'})
     assert db.get("s/1") == 1
     manage(cluster, line, {})
 

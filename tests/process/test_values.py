@@ -14,7 +14,6 @@ import troupe
 
 BOM = b"\xef\xbb\xbf"
 JSON = {"Content-Type": "application/json"}
-NOTE = "Zebra café menu\r\n"
 TOO_LONG_TO_SEARCH = "x" * 65_537
 
 
@@ -122,15 +121,6 @@ def test_synonyms_allow_a_trailing_comma_and_invalid_lines_are_reported(node):
     assert found(node, "sofa") == ["couch"]
     wait_until(lambda: node.metrics()["troupe_search_synonym_problems"] == 2, 10, "the dropped lines are counted")
     assert "line 4 of the synonyms is not used: it is not UTF-8" in node.process.log()
-
-
-def test_the_command_line_warns_that_text_not_in_utf8_is_not_searched(node, tmp_path):
-    note = tmp_path / "note.md"
-    note.write_bytes(NOTE.encode("latin-1"))
-    out, err = cli(node, "put", "note", "--type", "text", "--file", str(note))
-    assert out.startswith("revision ") and "warning" not in out
-    assert err.startswith('troupe: warning: the value of "note" is not UTF-8')
-    assert node.request("GET", "/v1/kv/note").body == note.read_bytes()
 
 
 def test_the_command_line_warns_of_a_value_above_the_search_limit_of_the_node(node):

@@ -105,6 +105,11 @@ void indexer_context::want_merge(const search::part_set& among, bool is_long) {
   later([=, this] { rearrange(settle, spares); });
 }
 
+void indexer_context::accept(const search::index_requests& requests) {
+  index_->accept(requests);
+  want_merge(search::part_set::all(), true);
+}
+
 search::engine::sizes indexer_context::size() const {
   auto size = (loading != nullptr ? *loading : *index_).size();
   (options_->text ? size.text_bytes : size.vector_bytes) += cache_bytes;

@@ -69,6 +69,8 @@ public:
   /// engines take over. The first step mostly finds nothing to do, so the indexer takes it by itself, unless
   /// the work `is_long`. The index worker takes the further ones.
   void want_merge(const search::part_set& among = search::part_set::all(), bool is_long = false);
+  /// Has the index worker build the ordered indexes that searches have missed.
+  void accept(const search::index_requests& requests);
   /// Returns the sizes of the index, or of `loading` if that is set, with the caches of the search workers.
   /// Precondition: worker() is idle.
   search::engine::sizes size() const;

@@ -57,7 +57,10 @@ search_worker_behavior(search_worker_pointer self, const std::shared_ptr<const i
                   [&] { end = run_job(self, *options, job); });
         return end;
       },
-      [self](trim_caches room) { return self->state.space.trim(room.bytes_max); },
+      [self](trim_caches room) {
+        auto requests = self->state.space.take_requests();
+        return trimmed_caches{self->state.space.trim(room.bytes_max), std::move(requests)};
+      },
   };
 }
 

@@ -10,14 +10,19 @@
 
 namespace troupe {
 
-/// Asks a worker to trim its caches with workspace::trim(). The answer is the bytes that stay.
+/// Asks a worker to trim its caches with workspace::trim().
 struct trim_caches {
   std::uint64_t bytes_max = 0;
 };
 
+struct trimmed_caches {
+  std::uint64_t bytes = 0; ///< that stay
+  std::vector<search::index_requests> requests;
+};
+
 using search_worker_actor = caf::typed_actor<
     // from the indexer
-    caf::replies_to<search_job>::with<search_job_end>, caf::replies_to<trim_caches>::with<std::uint64_t>>;
+    caf::replies_to<search_job>::with<search_job_end>, caf::replies_to<trim_caches>::with<trimmed_caches>>;
 
 struct search_worker_state {
   static inline const char* name = "search_worker";
@@ -37,3 +42,4 @@ search_worker_behavior(search_worker_pointer self, const std::shared_ptr<const i
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_job)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_job_end)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::trim_caches)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::trimmed_caches)

@@ -18,8 +18,10 @@ void search_workers::trim_caches_to(std::uint64_t bytes_max) {
     if (!std::exchange(all_[i].has_worked, false) && all_[i].cache_bytes <= share) continue;
     context_.self()
         ->request(all_[i].actor, caf::infinite, trim_caches{share})
-        .then([this, i](std::uint64_t bytes) {
-          context_.cache_bytes += bytes - std::exchange(all_[i].cache_bytes, bytes);
+        .then([this, i](const trimmed_caches& left) {
+          context_.cache_bytes += left.bytes - std::exchange(all_[i].cache_bytes, left.bytes);
+          for (const auto& requests : left.requests)
+            context_.accept(requests);
         });
   }
 }

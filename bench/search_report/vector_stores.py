@@ -5,21 +5,18 @@
 import base64
 import contextlib
 import os
-import shutil
 import struct
-import subprocess
-import sys
-import tempfile
 import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import faiss  # type: ignore[import]
-import psycopg  # type: ignore[import]
 from against_lib import processor
 from compare_lib.systems import KeptConnection, Troupe
 from support.deadline import wait_until  # type: ignore[import]
+
+from . import postgres
 
 M, EF_CONSTRUCTION, HITS = 16, 200, 10
 PGVECTOR_EF_CONSTRUCTION = 64  # its default
@@ -75,19 +72,10 @@ class TroupeStore:
 class Pgvector:
     """Vectors travel in binary form, are stored in their rows, and are indexed after they are loaded."""
 
-    def __init__(self, directory: Path, ef_construction: int) -> None:
-        self._ef_construction = ef_construction
-        self._server = int((directory / "data/postmaster.pid").read_text().split()[0])
-        self._db = psycopg.connect(host=str(directory), user="bench", dbname="postgres", autocommit=True)
+    def __init__(self, server: postgres.Postgres, ef_construction: int) -> None:
+        self._ef_construction, self._db, self.cpu_seconds = ef_construction, server.db, server.cpu_seconds
         self._db.execute("CREATE EXTENSION vector")
         self._db.execute("CREATE TABLE items (id int PRIMARY KEY, team int)")
-
-    def cpu_seconds(self) -> float:
-        """Of all its processes, including the workers that have ended."""
-        own = Path(f"/proc/{self._server}")
-        ticks = sum(map(int, (own / "stat").read_text().rpartition(") ")[2].split()[13:15]))
-        children = (own / f"task/{self._server}/children").read_text().split()
-        return float(ticks / os.sysconf("SC_CLK_TCK") + sum(processor.seconds(int(pid)) for pid in children))
 
     @staticmethod
     def _binary(vector: Array) -> bytes:
@@ -145,18 +133,5 @@ def troupe(folder: Path, dimension: int, sends_lists: bool = False) -> Iterator[
 
 @contextlib.contextmanager
 def pgvector(ef_construction: int = EF_CONSTRUCTION) -> Iterator[Pgvector]:
-    """It listens only on a socket in its own directory."""
-    user = "nobody" if os.geteuid() == 0 else None  # PostgreSQL refuses root
-    with tempfile.TemporaryDirectory() as directory:
-        def control(*words: str) -> None:
-            subprocess.run([str(Path(sys.executable).with_name("pg_ctl")), "-D", "data", *words], cwd=directory,
-                           user=user, check=True, stdout=subprocess.DEVNULL)
-
-        if user:
-            shutil.chown(directory, user)
-        control("initdb", "-o", "-U bench -A trust")
-        control("start", "-l", "log", "-o", f"-h '' -k {directory} -B 2GB --maintenance_work_mem=2GB --autovacuum=off")
-        try:
-            yield Pgvector(Path(directory), ef_construction)
-        finally:
-            control("stop", "-m", "immediate")
+    with postgres.running() as server:
+        yield Pgvector(server, ef_construction)

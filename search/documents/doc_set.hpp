@@ -1,62 +1,64 @@
 #pragma once
 
-// A set of documents as a bitmap: the result of a filter, which restricts a search in either index.
+// A set of documents: the result of a filter, which restricts a search in either index. It grows as needed,
+// and knows its size.
 
-#include "search/documents/bit_count.hpp"
 #include "search/documents/document.hpp"
-
-#include <bit>
-#include <cstddef>
+#include "search/documents/number_set.hpp"
 
 namespace troupe::search {
 
 class doc_set {
 public:
+  doc_set() = default;
+  /// Prepares for the documents below `end`, by which it tells whether it has few.
+  explicit doc_set(std::size_t end) : docs_(static_cast<doc_id>(end)) {}
+
   void insert(doc_id d) {
-    if (d / 64 >= words_.size()) words_.resize(d / 64 + 1);
-    auto bit = std::uint64_t{1} << d % 64;
-    count_ += (words_[d / 64] & bit) == 0;
-    words_[d / 64] |= bit;
+    if (contains(d)) return;
+    docs_.grow(d + 1);
+    docs_.insert(d);
+    ++count_;
   }
   void erase(doc_id d) {
-    if (!contains(d)) return;
-    words_[d / 64] &= ~(std::uint64_t{1} << d % 64);
-    --count_;
+    count_ -= contains(d) ? 1 : 0;
+    docs_.erase(d);
   }
-  bool contains(doc_id d) const { return d / 64 < words_.size() && (words_[d / 64] >> d % 64 & 1) != 0; }
+  bool contains(doc_id d) const { return docs_.contains(d); }
   std::size_t size() const { return count_; }
   bool empty() const { return count_ == 0; }
 
   void intersect(const doc_set& other) {
-    count_ = 0;
-    for (std::size_t i = 0; i < words_.size(); ++i) {
-      words_[i] &= i < other.words_.size() ? other.words_[i] : 0;
-      count_ += bit_count(words_[i]);
-    }
+    docs_.intersect(other.docs_);
+    count_ = docs_.count();
   }
-
+  /// Returns those that the other set has too, or all if it is null. It copies only the smaller set.
+  doc_set among(const doc_set* other) const {
+    if (other == nullptr) return *this;
+    const bool is_smaller = docs_.elements() <= other->docs_.elements();
+    auto common = is_smaller ? *this : *other;
+    common.intersect(is_smaller ? *other : *this);
+    return common;
+  }
   void unite(const doc_set& other) {
-    if (words_.size() < other.words_.size()) words_.resize(other.words_.size());
-    count_ = 0;
-    for (std::size_t i = 0; i < words_.size(); ++i) {
-      words_[i] |= i < other.words_.size() ? other.words_[i] : 0;
-      count_ += bit_count(words_[i]);
-    }
+    docs_.grow(other.docs_.end());
+    docs_.unite(other.docs_);
+    count_ = docs_.count();
   }
-  /// May be false for equal sets of which one has been larger.
-  bool is_copy_of(const doc_set& other) const { return words_ == other.words_; }
-  std::uint64_t memory_bytes() const { return words_.capacity() * sizeof(std::uint64_t); }
+  /// As number_set::compact().
+  void compact() { docs_.compact(); }
+  /// May be false for equal sets.
+  bool is_copy_of(const doc_set& other) const { return docs_.is_copy_of(other.docs_); }
+  std::uint64_t memory_bytes() const { return docs_.memory_bytes(); }
 
   /// Calls use(doc_id) in ascending order.
   template <class Use>
   void each(Use use) const {
-    for (std::size_t i = 0; i < words_.size(); ++i)
-      for (auto word = words_[i]; word != 0; word &= word - 1)
-        use(static_cast<doc_id>(i * 64 + static_cast<std::size_t>(std::countr_zero(word))));
+    docs_.each(use);
   }
 
 private:
-  std::vector<std::uint64_t> words_;
+  number_set docs_{0};
   std::size_t count_ = 0;
 };
 

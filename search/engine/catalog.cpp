@@ -392,6 +392,12 @@ void catalog::merge_part(const std::string& name) {
   });
 }
 
+void catalog::accept(const index_requests& requests) {
+  each_of(*this, part_set::all(), [&](catalog_part& one) {
+    if (!one.is_lent && one.index && one.index->accept(requests)) one.has_work = true;
+  });
+}
+
 std::vector<std::string> catalog::parts_with_work(const part_set& among) const {
   std::vector<std::string> names;
   each_of(*this, among, [&](const catalog_part& one) {

@@ -196,6 +196,9 @@ public:
   /// Returns the names of those of these parts that merge_part() is to be called for. Leaves out lent ones. A
   /// name may be listed twice while a new engine is being filled for its prefix.
   std::vector<std::string> parts_with_work(const part_set& among) const;
+  /// As engine::accept(), which gives that part work. Searches may run meanwhile. A request for a lent part
+  /// is dropped.
+  void accept(const index_requests& requests);
   /// Returns the revision at which the key is indexed. Returns nothing if it is not, or if an engine that is
   /// being filled does not have that revision yet.
   std::optional<revision_t> revision_of(std::string_view key) const;

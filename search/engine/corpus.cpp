@@ -89,12 +89,12 @@ std::optional<doc_id> corpus::find(std::string_view key) const {
 }
 
 doc_set corpus::with_keys(const key_ranges& keys, const pace& pacing) const {
-  doc_set found;
+  doc_set found(limit());
   for (auto& [start, end] : keys.ranges()) {
     const auto last = end.empty() ? by_key_.end() : by_key_.lower_bound(std::string_view{end});
     for (auto at = by_key_.lower_bound(std::string_view{start}); at != last; ++at) {
       pacing.spend(20);
-      if (rows_[*at].present()) found.insert(*at);
+      if (present_ == by_key_.size() || rows_[*at].present()) found.insert(*at);
     }
   }
   return found;

@@ -4,6 +4,7 @@
 #include "command/limits.hpp"
 #include "search/documents/partial_field.hpp"
 #include "search/engine/engine_impl.hpp"
+#include "search/engine/workspace.hpp"
 
 #include <algorithm>
 
@@ -39,7 +40,8 @@ result<engine> engine::make(engine_settings settings, std::shared_ptr<analyzer> 
     auto text = text_index::make(*settings.text, std::move(words));
     if (!text) return text.error();
     parts->text = std::move(*text);
-    parts->text->inverted().set_source({parts->values(), settings.searched.empty()});
+    parts->text->inverted().set_source(
+        {parts->values(), settings.searched.empty(), settings.ordered_facts_min});
   }
   parts->settings = std::move(settings);
   engine made{std::move(parts)};
@@ -238,11 +240,20 @@ void engine::drop_unadopted() {
 }
 
 bool engine::merge_some() {
+  for (const auto& name : std::exchange(impl_->requested, {}))
+    impl_->text->inverted().add_order(name);
   // Reclaiming comes first, because it frees memory. An index that is being saved may only grow.
   const bool more_text =
       !impl_->saving && ((impl_->text && impl_->text->reclaim_some(reclaim_work)) || impl_->renew_some());
   auto more_vectors = impl_->vectors && impl_->vectors->link_some(link_work);
-  return more_text || more_vectors;
+  // One step of either kind is enough for a turn.
+  return more_text || (impl_->text && impl_->text->inverted().order_some(reclaim_work)) || more_vectors;
+}
+
+bool engine::accept(const index_requests& requests) {
+  if (requests.owner.lock() != impl_->cache_owner) return false;
+  impl_->requested.insert(requests.orders.begin(), requests.orders.end());
+  return true;
 }
 
 std::size_t engine::unlinked() const {

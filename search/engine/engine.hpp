@@ -27,6 +27,7 @@ class block_writer;
 class index_reader;
 class index_writer;
 class workspace;
+struct index_requests;
 struct engine_indexes;
 struct loaded_values;
 
@@ -46,6 +47,8 @@ struct engine_settings {
   std::vector<std::string> infix = {}; ///< only if `searched` is empty; see extract()
   text_use use = text_use::searches;
   analyzer_settings rule_words = {}; ///< of a catalog without `text`
+  /// A smaller column gets no ordered index, because scanning it takes only some microseconds.
+  std::size_t ordered_facts_min = 32'768;
 
   bool searches_text() const { return text && use == text_use::searches; }
 };
@@ -142,6 +145,9 @@ public:
   /// Does a bounded part of the background work (merging, linking, rebuilding). Returns whether there is
   /// more.
   bool merge_some();
+  /// Has merge_some() build these ordered indexes, if they are for this engine. Returns whether they are.
+  /// Searches may run meanwhile.
+  bool accept(const index_requests& requests);
   /// Vectors that are not linked into the graph yet; each search compares them one by one.
   std::size_t unlinked() const;
 

@@ -5,6 +5,7 @@
 #include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_indexes.hpp"
 #include "search/engine/loaded_values.hpp"
+#include "search/text/columns/column_orders.hpp"
 #include "search/text/inverted_index.hpp"
 
 #include <functional>
@@ -52,8 +53,9 @@ struct engine::impl : engine_indexes {
   std::unique_ptr<renewed_text> renewal; ///< is being filled to replace `text`
   revision_t synonyms_revision;
   std::uint64_t passage_bytes = 0; ///< what `value_embeddings` have allocated
-  doc_set reserve;   ///< documents whose vectors were loaded and not adopted yet: hidden in `vectors`
-  revision_t loaded; ///< newest mod_revision in the loaded file
+  doc_set reserve;          ///< documents whose vectors were loaded and not adopted yet: hidden in `vectors`
+  order_requests requested; ///< until the next merge_some(); no search reads it
+  revision_t loaded;        ///< newest mod_revision in the loaded file
 
   /// What a put or an erase counts for beside the bytes of its value.
   static constexpr std::uint64_t text_change_bytes = 32;

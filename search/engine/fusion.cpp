@@ -25,8 +25,7 @@ constexpr double clear_lead = 2;
 
 /// The first keys: all nodes take the same ones, and few writes change them.
 doc_set scale_sample(const search_plan& p) {
-  auto candidates = p.vectors->contained();
-  if (const auto* allowed = allowed_documents(p)) candidates.intersect(*allowed);
+  auto candidates = p.vectors->contained().among(allowed_documents(p));
   if (candidates.size() <= scale_sample_size) return candidates;
   doc_set sample;
   p.index.docs.each_from(p.request.prefix, [&](doc_id d) {

@@ -31,9 +31,9 @@ hit_list first_of_groups(const grouped_matches& matches, slot_set left, std::siz
       if (hits.size() == wanted) return hits;
     }
     if (next.size() < round) break;
-    left.each([&](slot_t s) {
+    left.erase_if([&](slot_t s) {
       p.pacing.spend(3);
-      if (taken[matches.groups.of(s)] == quota) left.erase(s);
+      return taken[matches.groups.of(s)] == quota;
     });
   }
   return hits;

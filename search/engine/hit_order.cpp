@@ -18,7 +18,8 @@ void narrow(const search_plan& p, const sort_key& key, std::span<const scored_do
   if (key.field == sort_by_distance)
     return p.filter.places->narrow_by_distance(*p.request.near, key.descending, choice);
   if (!is_score(key) && key.field != sort_by_revision)
-    return narrow_by_field(p.inverted(), p.pacing, key, choice, or_null(p.order.alphabet));
+    return narrow_by_field(p.inverted(), p.pacing, key, choice, or_null(p.order.alphabet),
+                           p.view()->requests());
   if (is_score(key) && scored.empty()) return;
   leading_slots<double> leading{choice.wanted, key.descending};
   auto next = scored.begin();

@@ -3,6 +3,7 @@
 #include "command/check_search.hpp"
 #include "command/sort_text.hpp"
 #include "search/engine/stages.hpp"
+#include "search/text/matching/filter_plan.hpp"
 #include "search/words/query_parser.hpp"
 
 #include <algorithm>
@@ -213,14 +214,26 @@ planned_filter plan_keys(const search_context& c) {
   return out;
 }
 
-or_refusal<planned_filter> plan_filter(const search_context& c, const planned_query& query) {
-  auto out = plan_keys(c);
+/// Returns whether only the matches of the query need to be filtered, and the query does not depend on the
+/// filter.
+bool filters_only_matches(const search_context& c) {
+  return c.request.mode == search_mode::text && c.index.rules.empty() &&
+         (!c.request.fill || c.request.fill_before_filter);
+}
+
+/// `out` is what plan_keys() has returned.
+or_refusal<planned_filter> plan_filter(const search_context& c, const planned_query& query,
+                                       planned_filter out) {
   if (!c.request.filter.empty()) {
     c.pacing.spend(20 * c.request.filter.size());
     auto read = parse_search_filter(c.request.filter, c.words(), c.request.now_ms);
     if (const auto* wrong = std::get_if<query_problem>(&read)) return bad_syntax("filter", *wrong);
     out.tree = std::get<query_node>(std::move(read));
-    out.filtered = c.index.text->slots_matching(c.matching(*out.tree, out.passing()));
+    std::optional<slot_set> with_words;
+    if (query.tree && filters_only_matches(c) && has_few_matches(c.inverted(), *query.tree))
+      with_words = c.index.text->slots_matching(c.matching_in_fields(*query.tree, out.passing()));
+    out.filtered =
+        c.index.text->slots_matching(c.matching(*out.tree, with_words ? &*with_words : out.passing()));
     shorten_lists(*out.tree, query_nodes_max);
   }
   if (out.liked && (c.wants_text() || !c.index.rules.empty()))
@@ -328,13 +341,18 @@ or_refusal<search_plan> prepare(search_context context) {
   if (!context.index.text) return search_plan{context, {}, plan_keys(context), {}, {}};
   auto query = plan_query(context);
   if (!query) return query.error();
-  auto filter = plan_filter(context, *query);
+  auto keys = plan_keys(context);
+  const bool has_plain_words =
+      context.request.syntax == search_syntax::plain && !context.request.query.empty();
+  if (has_plain_words && !query->tree && filters_only_matches(context))
+    *query = plan_plain_query(context, keys);
+  auto filter = plan_filter(context, *query, std::move(keys));
   if (!filter) return filter.error();
   auto order = plan_order(context);
   if (!order) return order.error();
   auto boosts = plan_boosts(context, *filter, *order);
   if (!boosts) return boosts.error();
-  if (context.request.syntax == search_syntax::plain && !query->tree && !context.request.query.empty()) {
+  if (has_plain_words && !query->tree) {
     if (context.wants_text())
       *query = plan_plain_query(context, *filter);
     else if (context.request.highlights)

@@ -8,27 +8,44 @@
 #include "search/text/index_view.hpp"
 
 #include <list>
+#include <unordered_map>
 
 namespace troupe::search {
 
 class readable_views {
 public:
-  /// Each takes up to half a byte for every document of the index, 140 KB for counts of terms, and 50 bytes
-  /// for each field of its documents.
-  static constexpr std::size_t views_max = 64;
+  /// So many views are kept whatever their size. Each takes up to half a byte for every document of the
+  /// index, 140 KB for counts of terms, and 50 bytes for each field of its documents.
+  static constexpr std::size_t views_min = 64;
+  /// Further ones are kept while all together have at most this size. A view of few documents is small.
+  static constexpr std::uint64_t bytes_max = 32 << 20;
 
   /// The documents with these keys, as they are now. Valid until the next call, or a change of the index. The
   /// other arguments must be the same in all calls.
   const index_view& of(const key_ranges& keys, const corpus& docs, const inverted_index& index, pace pacing,
                        posting_caches& caches);
-  std::uint64_t memory_bytes() const;
+  std::uint64_t memory_bytes() const { return bytes_ + (views_.empty() ? 0 : views_.front().grown_by()); }
 
 private:
   struct kept {
     key_ranges keys;
     index_view view;
+    std::uint64_t counted_bytes = 0; ///< its part of bytes_
+
+    /// Counts modulo 2^64.
+    std::uint64_t grown_by() const;
   };
+  struct keys_hash {
+    std::size_t operator()(const key_ranges& keys) const;
+  };
+  using place = std::list<kept>::iterator;
+
+  void erase(place one);
+
   std::list<kept> views_; ///< the most recently used first
+  std::unordered_map<std::reference_wrapper<const key_ranges>, place, keys_hash, std::equal_to<key_ranges>>
+      by_keys_;
+  std::uint64_t bytes_ = 0;
 };
 
 } // namespace troupe::search

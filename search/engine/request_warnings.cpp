@@ -62,10 +62,11 @@ public:
 
   /// `colour="red|blue"`, `name="Spi*"` and `year<now`. finds(node): whether a readable value matches.
   template <class Finds>
-  void check_conditions(const query_node& tree, const Finds& finds, bool with_strings) {
+  void check_conditions(const query_node& tree, const field_values& values, const Finds& finds,
+                        bool with_strings) {
     for (const auto& child : tree.children)
-      check_conditions(child, finds, with_strings);
-    if (tree.tag == query_node::type::time) check_unix_times(tree.field, finds);
+      check_conditions(child, values, finds, with_strings);
+    if (tree.tag == query_node::type::time) check_unix_times(tree.field, values);
     const auto advice = tree.tag == query_node::type::keyword ? advice_for_string(tree.text) : "";
     if (advice.empty() || !with_strings) return;
     auto equal = tree;
@@ -77,17 +78,9 @@ public:
   }
 
   /// `year<now-1y` holds for 2024 and for 20240601, which are seconds of 1970.
-  template <class Finds>
-  void check_unix_times(const std::string& field, const Finds& finds) {
-    const auto has_above = [&](double least) {
-      query_node above;
-      above.tag = query_node::type::number;
-      above.field = field;
-      above.op = query_node::comparison::greater;
-      above.number = least;
-      return finds(above);
-    };
-    if (!has_above(1e8) && has_above(0) && is_first("time", field))
+  void check_unix_times(const std::string& field, const field_values& values) {
+    if (!values.find_number(field, [](double one) { return one > 1e8; }) &&
+        values.find_number(field, [](double one) { return one > 0; }) && is_first("time", field))
       out_.push_back("filter: the numbers in " + shown(field) +
                      " are compared as Unix times, and all are before 1974");
   }
@@ -114,8 +107,10 @@ private:
 };
 
 void check_filter_syntax(const search_plan& p, warning_list& list, bool with_strings) {
+  field_values values{p.pacing};
+  values.add(p.inverted(), p.view()->visible());
   list.check_conditions(
-      *p.filter.tree,
+      *p.filter.tree, values,
       [&](const query_node& wanted) { return p.index.text->matches_at_least(p.matching(wanted), 1); },
       with_strings);
 }

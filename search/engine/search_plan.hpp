@@ -36,7 +36,9 @@ struct planned_query {
 struct planned_filter {
   std::optional<doc_set> within;      ///< readable, with the prefix, and among search_request::keys
   std::optional<slot_set> unfiltered; ///< the same as slots
-  std::optional<slot_set> filtered;   ///< those of them that the filter, `near`, `box` and hiding rules leave
+  /// Those of them that the filter, `near`, `box` and hiding rules leave. In a text search without rules, it
+  /// may lack those that do not match the query.
+  std::optional<slot_set> filtered;
   std::vector<doc_id> pinned;         ///< in the order of the rules; all are in passing()
   std::optional<field_places> places; ///< the geographic points in the field of search_request::near
   std::optional<query_node> tree;     ///< search_request::filter, parsed

@@ -46,8 +46,7 @@ double floor_of(const search_plan& p, std::span<const doc_id> docs) {
 
 /// For search_request::auto_similarity, with a model of unknown scale; none if there are too few vectors.
 std::optional<double> estimated_floor(const search_plan& p) {
-  auto candidates = p.vectors->contained();
-  if (const auto* allowed = allowed_documents(p)) candidates.intersect(*allowed);
+  auto candidates = p.vectors->contained().among(allowed_documents(p));
   if (candidates.size() < floor_sample_min) return std::nullopt;
   std::vector<doc_id> sample;
   std::size_t passed = 0;
@@ -80,11 +79,9 @@ std::optional<double> estimated_floor(const search_plan& p) {
 }
 
 doc_set passing_vectors(const search_plan& p) {
-  auto found = p.vectors->contained();
-  if (p.filter.filtered)
-    found.intersect(documents_of(*p.filter.filtered, p.slots(), p.pacing));
-  else if (const auto* allowed = allowed_documents(p))
-    found.intersect(*allowed);
+  std::optional<doc_set> filtered;
+  if (p.filter.filtered) filtered = documents_of(*p.filter.filtered, p.slots(), p.pacing);
+  auto found = p.vectors->contained().among(filtered ? &*filtered : allowed_documents(p));
   if (p.filter.liked) found.erase(*p.filter.liked);
   return found;
 }

@@ -20,6 +20,13 @@ void workspace::begin_page() {
     one.second.last_marked.reset();
 }
 
+std::vector<index_requests> workspace::take_requests() {
+  std::vector<index_requests> all;
+  for (auto& [owner, kept] : caches_)
+    if (!kept.postings.requests.empty()) all.push_back({owner, std::exchange(kept.postings.requests, {})});
+  return all;
+}
+
 std::uint64_t workspace::trim(std::uint64_t bytes_max) {
   std::erase_if(caches_, [](const auto& one) { return one.first.expired(); });
   std::uint64_t bytes = walk_.memory_bytes();

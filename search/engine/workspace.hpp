@@ -12,6 +12,12 @@
 
 namespace troupe::search {
 
+/// The ordered indexes that searches have missed in one text index.
+struct index_requests {
+  std::weak_ptr<const void> owner; ///< its engine_indexes::cache_owner
+  order_requests orders;
+};
+
 /// Serves one search at a time, in any number of engines. What it has cached never changes a result, provided
 /// that begin_page() is called for each page.
 class workspace {
@@ -60,6 +66,9 @@ public:
   /// Forgets the marked queries. Call it before add_highlights() gets the first hit of a page, because the
   /// corrections of a query depend on the documents that the indexes have now.
   void begin_page();
+
+  /// Removes and returns what searches have requested. Its time grows as that of trim().
+  std::vector<index_requests> take_requests();
 
   /// Frees the caches whose owner is gone, and everything if more than `bytes_max` would stay. Returns the
   /// bytes that stay. Its time grows with the number of engines that were searched. Call it only between

@@ -1,15 +1,16 @@
 #include "search/text/index_view.hpp"
 
-#include "search/text/postings/posting_cursor.hpp"
-
 namespace troupe::search {
 
 index_view::index_view(const inverted_index& index, const doc_set& visible, pace pacing,
                        posting_caches* caches)
-    : index_(index), pacing_(pacing), caches_(caches), some_(subset{slot_set(index.slots().end())}) {
-  visible.each([&](doc_id d) {
-    pacing.spend(50);
-    if (const auto s = index.slots().slot_of(d)) add(*s);
+    : index_(index), pacing_(pacing), caches_(caches),
+      some_(subset{slots_of(visible, index.slots(), pacing)}) {
+  some_->docs = documents_of(some_->slots, index.slots(), pacing);
+  some_->docs.compact();
+  some_->slots.each([&](slot_t s) {
+    pacing.spend(40);
+    add(s);
   });
   note_slot_table();
 }
@@ -21,27 +22,32 @@ bool index_view::catch_up(const std::function<bool(doc_id)>& is_visible) {
   auto& seen = *some_;
   if (table.renumberings() != seen.renumberings || table.end() - seen.end > documents()) return false;
   if (table.end() == seen.end && table.documents() == seen.documents) return true;
-  for (std::size_t w = 0; w < seen.slots.words(); ++w)
-    for (auto gone = seen.slots.word(w) & ~table.live_word(w); gone != 0; gone &= gone - 1)
-      remove(static_cast<slot_t>(w * 64 + static_cast<std::size_t>(std::countr_zero(gone))));
+  auto gone = seen.slots;
+  seen.slots.keep_live(table);
+  gone.subtract(seen.slots);
+  gone.each([&](slot_t s) {
+    seen.docs.erase(table.doc(s));
+    remove(s);
+  });
   seen.slots.grow(table.end());
   for (auto s = seen.end; s < table.end(); ++s)
-    if (table.live(s) && is_visible(table.doc(s))) add(s);
+    if (table.live(s) && is_visible(table.doc(s))) {
+      seen.slots.insert(s);
+      seen.docs.insert(table.doc(s));
+      add(s);
+    }
   note_slot_table();
   return true;
 }
 
 void index_view::add(slot_t s) {
-  some_->slots.insert(s);
-  some_->docs.insert(index_.slots().doc(s));
   some_->total_length += index_.slots().length(s);
   index_.each_field(s, [&](field_number f, std::uint32_t words) { some_->field_totals[f].add(words); });
   some_->counted_terms.clear();
+  some_->begun.reset();
 }
 
 void index_view::remove(slot_t s) {
-  some_->slots.erase(s);
-  some_->docs.erase(index_.slots().doc(s));
   some_->total_length -= index_.slots().length(s);
   index_.each_field(s, [&](field_number f, std::uint32_t words) {
     auto& total = some_->field_totals[f];
@@ -49,6 +55,7 @@ void index_view::remove(slot_t s) {
     if (total.documents == 0) some_->field_totals.erase(f);
   });
   some_->counted_terms.clear();
+  some_->begun.reset();
 }
 
 void index_view::note_slot_table() {
@@ -58,18 +65,50 @@ void index_view::note_slot_table() {
 }
 
 slot_set index_view::slots_with_any(const std::string& name, std::span<const term_number> terms) const {
+  if (has_few()) {
+    slot_set found(index_.slots().end());
+    for (const auto t : terms)
+      for (posting_cursor at(index_.postings(t), index_.slots(), pacing_); seek_visible(at); at.next())
+        found.insert(at.slot());
+    return found;
+  }
   return caches_ ? caches_->unions.of(index_, pacing_, name, terms)
                  : term_unions{}.of(index_, pacing_, name, terms);
+}
+
+const std::vector<term_id>& index_view::own_words(std::string_view beginning) const {
+  auto& last = some_->begun;
+  if (last && last->first == beginning) return last->second;
+  std::vector<term_id> found;
+  pacing_.spend(20 * some_->total_length);
+  some_->slots.each([&](slot_t s) {
+    index_.each_word(s, [&](term_id w) {
+      if (index_.words().text(w).starts_with(beginning)) found.push_back(w);
+    });
+  });
+  std::ranges::sort(found);
+  found.erase(std::ranges::unique(found).begin(), found.end());
+  return last.emplace(beginning, std::vector(found.begin(), found.end())).second;
+}
+
+bool index_view::has_completion(std::string_view beginning) const {
+  if (reads_own_words()) return !own_words(beginning).empty();
+  return index_.words().any_with_prefix(beginning, [&](term_id w) { return term_of(w) != no_term; });
 }
 
 std::vector<completion> index_view::completions_of(std::string_view beginning) const {
   const auto find = [&] {
     std::vector<completion> found;
-    index_.words().each_with_prefix(beginning, [&](term_id w) {
+    const auto add_word = [&](term_id w, term_number t) {
       pacing_.spend(30);
-      if (const auto t = term_of(w); t != no_term)
+      if (t != no_term)
         found.push_back({t, static_cast<std::uint32_t>(index_.words().text(w).size() - beginning.size())});
-    });
+    };
+    if (reads_own_words())
+      for (const auto w : own_words(beginning))
+        add_word(w, index_.term_of(w));
+    else
+      index_.words().each_with_prefix(beginning, [&](term_id w) { add_word(w, term_of(w)); });
     return found;
   };
   return caches_ != nullptr && !some_ ? caches_->lists.completions_of(index_, beginning, find) : find();
@@ -79,17 +118,9 @@ std::vector<completion> index_view::completions_of(std::string_view beginning) c
 std::uint64_t index_view::count(term_number t, std::optional<term_id> word, std::uint64_t most) const {
   if (t == no_term) return 0;
   std::uint64_t found = 0;
-  for (posting_cursor at(index_.postings(t), index_.slots(), pacing_);
-       at.slot() != no_slot && found < most;) {
-    if (!hides(at.slot())) {
-      if (!word || index_.has_word(at.slot(), *word)) ++found;
-      at.next();
-    } else if (const auto next = some_->slots.next(at.slot()); next != no_slot) {
-      at.seek(next);
-    } else {
-      break;
-    }
-  }
+  for (posting_cursor at(index_.postings(t), index_.slots(), pacing_); found < most && seek_visible(at);
+       at.next())
+    if (!word || index_.has_word(at.slot(), *word)) ++found;
   return found;
 }
 
@@ -126,7 +157,8 @@ std::uint64_t index_view::memory_bytes() const {
   const auto bytes_of = []<class Map>(const Map& map) {
     return map.capacity() * (sizeof(typename Map::value_type) + 1);
   };
-  return sizeof *this + some_->slots.words() * sizeof(std::uint64_t) + some_->docs.memory_bytes() +
+  return sizeof *this + some_->slots.memory_bytes() +
+         (some_->begun ? capacity_bytes(some_->begun->second) : 0) + some_->docs.memory_bytes() +
          bytes_of(some_->field_totals) + bytes_of(some_->counted_terms);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "search/text/inverted_index.hpp"
+#include "search/text/postings/posting_cursor.hpp"
 #include "search/text/postings/recent_lists.hpp"
 #include "search/text/postings/term_unions.hpp"
 #include "search/text/slot_set.hpp"
@@ -15,6 +16,7 @@ namespace troupe::search {
 struct posting_caches {
   term_unions unions;
   recent_lists lists;
+  order_requests requests;
 
   std::uint64_t memory_bytes() const { return unions.memory_bytes() + lists.memory_bytes(); }
 };
@@ -40,7 +42,9 @@ public:
 
   const inverted_index& index() const { return index_; }
   const pace& pacing() const { return pacing_; }
-  /// As term_unions::of(), hidden slots included.
+  /// Where searches note the ordered indexes that they miss. May be null.
+  order_requests* requests() const { return caches_ != nullptr ? &caches_->requests : nullptr; }
+  /// As term_unions::of(), perhaps with hidden slots.
   slot_set slots_with_any(const std::string& name, std::span<const term_number> terms) const;
   /// As recent_lists::phrase_matches(), hidden slots included.
   std::vector<found_match> phrase_matches(const phrase_terms& phrase, const phrase_finder& find) const {
@@ -49,11 +53,24 @@ public:
   /// One for each word of the documents that begins so, in no particular order. Several may have the same
   /// term.
   std::vector<completion> completions_of(std::string_view beginning) const;
+  /// Returns whether there is such a word.
+  bool has_completion(std::string_view beginning) const;
 
   /// Null: all.
   const slot_set* visible() const { return some_ ? &some_->slots : nullptr; }
   const doc_set* visible_documents() const { return some_ ? &some_->docs : nullptr; }
   bool hides(slot_t s) const { return some_ && !some_->slots.contains(s); }
+  /// Whether so few documents are visible that it is faster to begin with them than with the postings.
+  bool has_few() const { return some_ && some_->slots.is_list(); }
+  /// Advances the cursor to a visible slot, unless it is at one. Returns false at the end.
+  bool seek_visible(posting_cursor& at) const {
+    for (slot_t next = 0;
+         some_ && at.slot() != no_slot && (next = some_->slots.next(at.slot())) != at.slot();) {
+      if (next == no_slot) return false;
+      at.seek(next);
+    }
+    return at.slot() != no_slot;
+  }
 
   std::uint64_t documents() const { return some_ ? some_->docs.size() : index_.slots().documents(); }
   std::uint64_t total_length() const { return some_ ? some_->total_length : index_.slots().total_length(); }
@@ -78,12 +95,21 @@ private:
     absl::flat_hash_map<field_number, inverted_index::field_total> field_totals = {};
     /// Visible documents by term, until one of them changes.
     mutable absl::flat_hash_map<term_number, std::uint64_t> counted_terms = {};
+    /// The last beginning of own_words(), with its result, until a visible document changes.
+    mutable std::optional<std::pair<std::string, std::vector<term_id>>> begun = {};
     // Of the slot table, when the view last looked at it.
     slot_t end = 0;
     std::uint64_t documents = 0;
     std::uint64_t renumberings = 0;
   };
 
+  /// Up to so many words in all visible documents, reading them beats asking the postings of many words.
+  static constexpr std::uint64_t own_words_max = 16'384;
+
+  bool reads_own_words() const { return has_few() && some_->total_length <= own_words_max; }
+  /// Returns the different words of the visible documents that begin so.
+  const std::vector<term_id>& own_words(std::string_view beginning) const;
+  /// Each changes the statistics, but not the sets.
   void add(slot_t s);
   void remove(slot_t s);
   void note_slot_table();

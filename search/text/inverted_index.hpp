@@ -93,6 +93,9 @@ public:
 
   /// See text_index::reclaim_some().
   bool reclaim_some(std::size_t work);
+  // See column_orders.
+  void add_order(const order_name& name) { columns_.add_order(name); }
+  bool order_some(std::size_t work) { return columns_.order_some(work); }
 
   /// How many documents contain a word, in this form.
   std::uint32_t documents_with(term_id word) const { return entries_[word].documents; }

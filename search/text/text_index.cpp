@@ -168,9 +168,7 @@ bool text_index::contains_number(std::string_view word, const index_view* view) 
 }
 
 bool text_index::contains_beginning(std::string_view beginning, const index_view* view) const {
-  const auto& seen = impl_->or_all(view);
-  return impl_->index.words().any_with_prefix(beginning,
-                                              [&](term_id w) { return seen.term_of(w) != no_term; });
+  return impl_->or_all(view).has_completion(beginning);
 }
 
 std::uint64_t text_index::documents_with(std::string_view term, const index_view* view) const {

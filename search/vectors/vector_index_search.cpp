@@ -185,8 +185,7 @@ result<std::vector<vector_hit>> vector_index::search(std::span<const float> quer
                                                      search_effort effort) const {
   auto q = impl_->prepared(query, 1);
   if (!q) return q.error();
-  auto narrowed = within == nullptr ? doc_set{} : impl_->shown;
-  if (within != nullptr) narrowed.intersect(*within);
+  auto narrowed = within == nullptr ? doc_set{} : impl_->shown.among(within);
   auto& among = within == nullptr ? impl_->shown : narrowed;
   k = std::min(k, among.size());
   std::vector<vector_hit> hits;
@@ -206,8 +205,7 @@ result<std::vector<vector_hit>> vector_index::search_exactly(std::span<const flo
                                                              const doc_set* within, pace pacing) const {
   auto q = impl_->prepared(query, 1);
   if (!q) return q.error();
-  auto among = impl_->shown;
-  if (within != nullptr) among.intersect(*within);
+  const auto among = impl_->shown.among(within);
   k = std::min(k, among.size());
   if (k == 0) return std::vector<vector_hit>{};
   return impl_->scan(vector_probe{std::move(*q)}, k, among, pacing);

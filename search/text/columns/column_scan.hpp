@@ -49,9 +49,27 @@ struct column_of {
   /// Returns the position of the first fact of slot `s` or a later slot, searching from position `from`.
   /// Returns the size of the column if there is none.
   std::size_t first_of(const slot_table& table, slot_t s, std::size_t from = 0) const {
-    for (auto end = slots.size(); from < end;) {
+    auto end = slots.size();
+    if (from >= end) return from;
+    const auto slot = [&](std::size_t i) { return table.from_stored(slots[i]); };
+    const auto low = slot(from);
+    const auto high = slot(end - 1);
+    if (s <= low || s > high) return s <= low ? from : end;
+    if (slots.is_consecutive()) return from + (s - low);
+    // Slots are mostly spread evenly, so the search gallops away from a guess.
+    auto probe = from + (end - 1 - from) * (s - low) / (high - low);
+    if (!repeats && slot(probe) == s) return probe;
+    for (std::size_t stride = 1; from <= probe && probe < end; stride *= 4)
+      if (slot(probe) < s) {
+        from = probe + 1;
+        probe += stride;
+      } else {
+        end = probe;
+        probe -= std::min(probe, stride);
+      }
+    while (from < end) {
       const auto middle = from + (end - from) / 2;
-      if (table.from_stored(slots[middle]) < s)
+      if (slot(middle) < s)
         from = middle + 1;
       else
         end = middle;
@@ -67,13 +85,6 @@ struct column_of {
     return std::span{values}.subspan(first, end - first);
   }
 };
-
-/// Calls use(first + i) for each bit i that is set.
-template <class Use>
-void each_bit(std::size_t first, std::uint64_t bits, Use use) {
-  for (; bits != 0; bits &= bits - 1)
-    use(first + static_cast<std::size_t>(std::countr_zero(bits)));
-}
 
 // Each bits_...() function tests the values of a chunk, and returns a mask with bit i set if value i passes.
 
@@ -145,11 +156,11 @@ inline std::uint64_t bits_equal(std::span<const std::uint32_t> chunk, std::uint3
 }
 
 /// Inserts into `out` the slots, live or not, of the values for which choose(chunk) returns a set bit.
-/// Precondition: `out` has room for all slots of the table.
+/// It begins at the position `from`. Precondition: `out` has room for all slots of the table.
 template <class T, class Choose>
 void insert_chosen(const column_of<T>& column, const slot_table& table, pace pacing, slot_set& out,
-                   Choose choose) {
-  for (std::size_t at = 0; at < column.slots.size(); at += chunk_facts) {
+                   Choose choose, std::size_t from = 0) {
+  for (std::size_t at = from; at < column.slots.size(); at += chunk_facts) {
     pacing.spend(100);
     const std::uint64_t bits = choose(column.chunk(at));
     if (bits == 0) continue;
@@ -160,12 +171,88 @@ void insert_chosen(const column_of<T>& column, const slot_table& table, pace pac
   }
 }
 
+/// The same for the facts at these positions.
+template <class T, class Choose>
+void insert_chosen_at(const column_of<T>& column, const slot_table& table, pace pacing,
+                      std::span<const std::uint32_t> positions, slot_set& out, Choose choose) {
+  std::array<T, chunk_facts> values{};
+  for (std::size_t at = 0; at < positions.size(); at += chunk_facts) {
+    const auto size = std::min(chunk_facts, positions.size() - at);
+    pacing.spend(12 * size);
+    // The cache misses of a loop that does nothing else overlap.
+    for (std::size_t i = 0; i < size; ++i)
+      values[i] = column.values[positions[at + i]];
+    each_bit(at, choose(std::span<const T>{values}.first(size)),
+             [&](std::size_t i) { out.insert(table.from_stored(column.slots[positions[i]])); });
+  }
+}
+
+/// Calls use(position) for the facts of a list of slots, in their order, until it returns true. Returns
+/// whether it has.
+template <class T, class Use>
+bool any_listed(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& listed,
+                Use use) {
+  std::size_t at = 0;
+  for (const auto s : listed.list()) {
+    if (at == column.slots.size()) break;
+    pacing.spend(10);
+    for (at = column.first_of(table, s, at);
+         at < column.slots.size() && table.from_stored(column.slots[at]) == s; ++at)
+      if (use(at)) return true;
+  }
+  return false;
+}
+
+/// Returns the positions of the facts of a list of slots, in ascending order.
+template <class T>
+std::vector<std::uint32_t> positions_among(const column_of<T>& column, const slot_table& table, pace pacing,
+                                           const slot_set& listed) {
+  std::vector<std::uint32_t> positions;
+  positions.reserve(std::min(listed.list().size(), column.slots.size()));
+  any_listed(column, table, pacing, listed, [&](std::size_t at) {
+    positions.push_back(static_cast<std::uint32_t>(at));
+    return false;
+  });
+  return positions;
+}
+
+/// Returns whether fits(slot, value) holds for a fact of the slots `among`, or of a live one if that is null.
+/// It asks in the order of the slots.
+template <class T, class Fits>
+bool any_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set* among,
+               Fits fits) {
+  const auto slot = [&](std::size_t at) { return table.from_stored(column.slots[at]); };
+  if (among != nullptr && among->is_list())
+    return any_listed(column, table, pacing, *among,
+                      [&](std::size_t at) { return fits(slot(at), column.values[at]); });
+  for (std::size_t at = 0; at < column.slots.size(); ++at) {
+    if (at % 256 == 255) pacing.spend(768);
+    const auto s = slot(at);
+    if ((among != nullptr ? among->contains(s) : table.live(s)) && fits(s, column.values[at])) return true;
+  }
+  return false;
+}
+
 /// Calls use(at, bits) for the chunks that may have facts of the slots `among`. `at` is the position of the
 /// chunk, and bit i says that fact at + i belongs to such a slot. Skips long stretches without any.
 /// Precondition, here and in each_among(): `among` has room for all slots of the table.
 template <class T, class Use>
 void each_chunk_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
                       Use use) {
+  if (among.is_list()) {
+    constexpr std::size_t ahead = 16;
+    const auto positions = positions_among(column, table, pacing, among);
+    for (std::size_t i = 0, fetched = 0; i < positions.size();) {
+      for (; fetched < std::min(i + ahead, positions.size()); ++fetched)
+        __builtin_prefetch(&column.values[positions[fetched]]);
+      const auto at = positions[i] / chunk_facts * chunk_facts;
+      std::uint64_t bits = 0;
+      for (; i < positions.size() && positions[i] < at + chunk_facts; ++i)
+        bits |= std::uint64_t{1} << (positions[i] - at);
+      use(at, bits);
+    }
+    return;
+  }
   const auto slot = [&](std::size_t i) { return table.from_stored(column.slots[i]); };
   for (std::size_t at = 0; at < column.slots.size();) {
     pacing.spend(200);

@@ -16,7 +16,10 @@ class fact_slots {
 public:
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
+  /// Whether each slot from the first to the last has exactly one fact.
+  bool is_consecutive() const { return is_consecutive_; }
   slot_t operator[](std::size_t i) const {
+    if (is_consecutive_) return first_ + static_cast<slot_t>(i);
     const auto& g = groups_[i / group_facts];
     const auto within = static_cast<slot_t>(i % group_facts);
     if (g.list == consecutive) return g.first + within;
@@ -28,6 +31,8 @@ public:
 
   /// Appends a stored slot number, and widens the encoding of the last group if the number does not fit it.
   void push_back(slot_t stored) {
+    if (size_ == 0) first_ = stored;
+    is_consecutive_ = is_consecutive_ && stored - first_ == size_;
     const auto within = static_cast<slot_t>(size_++ % group_facts);
     if (within == 0) push_tightly(groups_, {stored, consecutive});
     auto& g = groups_.back();
@@ -46,14 +51,6 @@ public:
       near_.resize(near_.size() - within);
     }
     push_tightly(far_, offset);
-  }
-
-  /// Returns whether fits(stored slot number) holds for any fact.
-  template <class Fits>
-  bool any_of(Fits fits) const {
-    for (std::size_t i = 0; i < size_; ++i)
-      if (fits((*this)[i])) return true;
-    return false;
   }
 
   std::uint64_t memory_bytes() const {
@@ -75,6 +72,8 @@ private:
   std::vector<std::uint8_t> near_; ///< offsets from the first slot of the group
   std::vector<slot_t> far_;        ///< the same, for groups with an offset above 255
   std::size_t size_ = 0;
+  slot_t first_ = 0;
+  bool is_consecutive_ = true;
 };
 
 } // namespace troupe::search

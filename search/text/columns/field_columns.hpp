@@ -1,11 +1,12 @@
 #pragma once
 
 // Column store of document fields (numbers, booleans and keywords of JSON values) for filters, facets and
-// sorting: for each field and type one column of slots and one of values, in ascending order of slots. A
-// filter scans the whole column. Longer strings are not copied: a column of their slots tells who has one,
-// and they are read from the stored values when they are needed. A field with few facts has them packed, and
-// gets its columns only while they are read.
+// sorting: for each field and type one column of slots and one of values, in ascending order of slots.
+// Filters read them through fact_filter.hpp. Longer strings are not copied: a column of their slots tells who
+// has one, and they are read from the stored values when they are needed. A field with few facts has them
+// packed, and gets its columns only while they are read.
 
+#include "search/text/columns/column_orders.hpp"
 #include "search/text/columns/column_scan.hpp"
 #include "search/text/columns/keyword_table.hpp"
 #include "search/text/columns/packed_facts.hpp"
@@ -29,6 +30,7 @@ struct column_source {
   /// Whether the words of all fields are searched. A word of digits then also finds a whole number that is
   /// too large to be indexed as a word. In chosen fields, all whole numbers are words.
   bool searches_all_fields = true;
+  std::size_t ordered_facts_min = SIZE_MAX; ///< A smaller column gets no ordered index.
 };
 
 class field_columns {
@@ -42,7 +44,17 @@ public:
     column_of<std::uint8_t> booleans;
     column_of<no_value> long_strings;
 
+    template <class Use>
+    void each(Use use) const {
+      use(numbers);
+      use(large_numbers);
+      use(keywords);
+      use(booleans);
+      use(long_strings);
+    }
     void add(const packed_fact& fact);
+    /// Returns whether a document may have several facts in the field.
+    bool may_repeat() const;
     std::size_t size() const;
     std::uint64_t memory_bytes() const;
   };
@@ -59,26 +71,23 @@ public:
   /// Copies the facts of slot `from` in this field to slot `to`, which is the newest one.
   void copy(const slot_table& slots, field_number f, slot_t from, slot_t to);
 
-  /// Adds to `out` the slots, live or not, that have a fact of this field that satisfies the comparison in
-  /// `node`, and for `!=` have no equal one. With type has_field, adds those that have any fact of this
-  /// field.
-  void matches(const slot_table& slots, pace pacing, field_number f, const query_node& node,
-               slot_set& out) const;
-  /// The same for the bounds of a range, which one fact has to satisfy together. `bounds` is not empty.
-  void matches_range(const slot_table& slots, pace pacing, field_number f, std::span<const query_node> bounds,
-                     slot_set& out) const;
-  /// The same for any of these comparisons for equality, in one scan.
-  void matches_any(const slot_table& slots, pace pacing, field_number f, std::span<const query_node> values,
-                   slot_set& out) const;
+  /// If the facts of the field are packed, inserts their slots, live or not, and returns true.
+  bool insert_if_packed(const slot_table& slots, pace pacing, field_number f, slot_set& out) const;
   /// Null: the field has no facts. Valid until the next reclaim(); may lack facts that are added later.
   std::shared_ptr<const column> find(std::optional<field_number> f) const;
   /// Some time before add(), so that its cache misses overlap with other work.
   void prefetch(std::string_view keyword) const { keywords_.prefetch(keyword); }
+  const keyword_table& keywords() const { return keywords_; }
   keyword_text keyword(term_id id) const { return keywords_.text(id); }
   /// Returns term_dictionary::none if no field has this string.
   term_id find_keyword(std::string_view text) const { return keywords_.find(text); }
   /// Whether one of these slots, which are live, has a fact of this field.
   bool has_any(const slot_table& slots, field_number f, const slot_set& among) const;
+
+  const column_orders& orders() const { return orders_; }
+  void add_order(const order_name& name) { orders_.add(name); }
+  /// As column_orders::advance().
+  bool order_some(std::size_t work) { return !awaits_values() && orders_.advance(*this, work); }
 
   /// Removes the facts of deleted documents from a column; returns how many facts were examined.
   std::size_t reclaim(const slot_table& slots, field_number f);
@@ -91,7 +100,7 @@ public:
   void write(index_writer& out, const slot_table& slots, slot_t end, const value_finder& value_of) const;
   void read(index_reader& in, const slot_table& slots, slot_t end);
   /// Of a keyword that refers to its document's value, only the place is saved. When the values are there
-  /// again, call this for `most` keywords at a time, and neither matches() nor reclaim() while
+  /// again, call this for `most` keywords at a time, and neither filter nor reclaim() while
   /// awaits_values().
   void read_keywords_in_values(const slot_table& slots, const value_finder& value_of, std::size_t most);
   bool awaits_values() const { return !in_values_.empty(); }
@@ -106,10 +115,6 @@ private:
 
   /// About half of what five empty columns take. Each use of packed facts reads them all.
   static constexpr std::size_t packed_bytes_max = 256;
-
-  /// Inserts the live slots that have a long string which one of these comparisons names.
-  void insert_long_equals(const slot_table& slots, pace pacing, const column& c,
-                          std::span<const query_node> values, slot_set& out) const;
 
   // field_storage.cpp
   /// Null: the facts are packed.
@@ -129,6 +134,7 @@ private:
   absl::flat_hash_map<field_number, std::unique_ptr<column>> unpacked_;
   std::uint64_t fact_bytes_ = 0; ///< what the elements of both have allocated
   keyword_table keywords_;
+  column_orders orders_;
   column_source source_;
   std::vector<keyword_in_value> in_values_;
 };

@@ -23,8 +23,7 @@ public:
       : all_(all), pacing_(pacing), values_(pacing) {
     std::size_t slots = 0;
     for (const auto& one : all)
-      first_owners_.push_back(
-          static_cast<std::uint32_t>(std::exchange(slots, slots + one.index->slots().end())));
+      first_owners_.push_back(static_cast<std::uint32_t>(std::exchange(slots, slots + one.among->places())));
     const auto* groups = all.front().groups;
     if (groups == nullptr && !may_repeat) return;
     seen_ = filled(groups != nullptr ? groups->count() + 1 : slots, 0, pacing);
@@ -75,7 +74,9 @@ private:
 
   void count_once(std::size_t place, slot_t s, std::uint32_t number) {
     const auto* groups = all_[place].groups;
-    const auto owner = groups != nullptr ? groups->of(s) : first_owners_[place] + s;
+    const auto owner =
+        groups != nullptr ? groups->of(s)
+                          : first_owners_[place] + static_cast<std::uint32_t>(all_[place].among->place_of(s));
     if (auto& bits = seen_[owner]; number < 32) {
       counts_[number].count += ~bits >> number & 1;
       bits |= 1U << number;

@@ -38,10 +38,11 @@ public:
   std::uint64_t count() const { return count_; }
   /// Returns the number of the slot's group, from 1 to count(). Precondition: the slot was among those
   /// grouped.
-  std::uint32_t of(slot_t s) const { return groups_[s]; }
+  std::uint32_t of(slot_t s) const { return groups_[among_.place_of(s)]; }
 
 private:
-  std::vector<std::uint32_t> groups_; ///< by slot
+  slot_set among_{0};
+  std::vector<std::uint32_t> groups_; ///< by the place of the slot in `among_`
   std::uint32_t count_ = 0;
 };
 

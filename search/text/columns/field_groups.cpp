@@ -28,10 +28,11 @@ public:
   group_numbering(std::span<const counted_slots> all, pace pacing, std::string_view field)
       : all_(all), pacing_(pacing), field_(all, pacing, field), values_(pacing) {}
 
-  /// Returns the group of each slot of the index at this place.
+  /// Returns the group of each slot of the index at this place, by its place among the counted ones.
   std::vector<std::uint32_t> groups_of(std::size_t place) {
     const auto& table = all_[place].index->slots();
-    groups_ = filled(table.end(), 0, pacing_);
+    among_ = all_[place].among;
+    groups_ = filled(among_->places(), 0, pacing_);
     without_value_ = static_cast<std::uint32_t>(all_[place].among->count());
     if (const auto* c = field_.column(place)) {
       const auto is_least_number = [&](slot_t s, json_number large) {
@@ -45,13 +46,13 @@ public:
       add(place, c->booleans, always);
       add(place, c->keywords, always);
       field_.each_long_string(place, [&](slot_t s, counted_key key, const std::string& /*text*/) {
-        if (groups_[s] == 0) join(s, group_of(key));
+        if (group_at(s) == 0) join(s, group_of(key));
       });
     }
     if (without_value_ > 0)
       all_[place].among->each([&](slot_t s) {
         pacing_.spend(2);
-        if (groups_[s] == 0) groups_[s] = ++count_;
+        if (group_at(s) == 0) group_at(s) = ++count_;
       });
     return std::move(groups_);
   }
@@ -59,6 +60,8 @@ public:
   std::uint32_t count() const { return count_; }
 
 private:
+  std::uint32_t& group_at(slot_t s) { return groups_[among_->place_of(s)]; }
+
   /// A document joins the group of its first value for which decides(slot, value) holds.
   template <class T, class Decides>
   void add(std::size_t place, const column_of<T>& column, Decides decides) {
@@ -67,7 +70,7 @@ private:
     const auto small_end = field_.is_plain() ? without_value_ : 0;
     auto by_small_value = filled(small_end, 0, pacing_);
     each_among(column, all_[place].index->slots(), pacing_, *all_[place].among, 50, [&](slot_t s, T v) {
-      if (groups_[s] != 0 || !decides(s, v)) return;
+      if (group_at(s) != 0 || !decides(s, v)) return;
       const auto small = small_number(v, small_end);
       join(s, small < small_end ? by_small_value[small] : group_of(key_of(place, v)));
     });
@@ -90,7 +93,7 @@ private:
   void join(slot_t s, std::uint32_t& group) {
     --without_value_;
     count_ += group == 0 ? 1 : 0;
-    groups_[s] = group = group == 0 ? count_ : group;
+    group_at(s) = group = group == 0 ? count_ : group;
   }
 
   std::span<const counted_slots> all_;
@@ -100,6 +103,7 @@ private:
   std::vector<std::uint32_t> by_value_; ///< the group for each number of `values_`
   std::uint32_t count_ = 0;
   // Of the present index.
+  const slot_set* among_ = nullptr;
   std::vector<std::uint32_t> groups_;
   std::uint32_t without_value_ = 0;
 };
@@ -110,8 +114,10 @@ std::vector<slot_groups> slot_groups::of_all(std::span<const counted_slots> all,
                                              std::string_view field) {
   group_numbering numbering{all, pacing, field};
   std::vector<slot_groups> out(all.size());
-  for (std::size_t place = 0; place < all.size(); ++place)
+  for (std::size_t place = 0; place < all.size(); ++place) {
+    out[place].among_ = *all[place].among;
     out[place].groups_ = numbering.groups_of(place);
+  }
   for (auto& one : out)
     one.count_ = numbering.count();
   return out;

@@ -1,5 +1,7 @@
 #include "search/text/columns/field_order.hpp"
 
+#include "search/text/columns/ordered_walk.hpp"
+
 #include <limits>
 
 namespace troupe::search {
@@ -26,7 +28,8 @@ bool narrow_by_numbers(const slot_table& table, pace pacing, const field_column&
   };
   each_chunk_among(c.numbers, table, pacing, choice.undecided, [&](std::size_t at, std::uint64_t bits) {
     constexpr auto infinity = std::numeric_limits<double>::infinity();
-    if (const auto* bound = leading.bound())
+    // For a single fact, it would only bring the rest of the chunk into the cache.
+    if (const auto* bound = leading.bound(); bound != nullptr && !std::has_single_bit(bits))
       bits &= descending ? bits_between(c.numbers.chunk(at), bound->nearest, infinity)
                          : bits_between(c.numbers.chunk(at), -infinity, bound->nearest);
     each_bit(at, bits, [&](std::size_t i) {
@@ -79,9 +82,13 @@ bool narrow_by_strings(const inverted_index& index, pace pacing, const field_col
 } // namespace
 
 void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
-                     const collation* alphabet) {
-  const auto c = index.columns().find(index.fields().find(key.field));
-  if (c == nullptr || narrow_by_numbers(index.slots(), pacing, *c, key.descending, choice)) return;
+                     const collation* alphabet, order_requests* requests) {
+  const auto f = index.fields().find(key.field);
+  const auto c = index.columns().find(f);
+  if (c == nullptr) return;
+  if (alphabet == nullptr || c->keywords.slots.empty())
+    keep_first_by_order(index, pacing, *f, key.descending, choice, requests);
+  if (narrow_by_numbers(index.slots(), pacing, *c, key.descending, choice)) return;
   if (!narrow_by_booleans(index.slots(), pacing, *c, key.descending, choice))
     narrow_by_strings(index, pacing, *c, key, choice, alphabet);
 }

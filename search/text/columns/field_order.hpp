@@ -14,9 +14,10 @@ namespace troupe::search {
 /// Applies one sort key to `choice`: moves the slots that are certainly among the first to `chosen`, lowers
 /// `wanted` by their number, and drops those that certainly are not. Ties stay undecided for the next key. In
 /// either direction numbers come first, then booleans, strings, and documents without a value. Takes one pass
-/// over the field's columns. Precondition: `choice.wanted` is not 0.
+/// over the field's columns, or less with an ordered index (ordered_walk.hpp). Precondition: `choice.wanted`
+/// is not 0.
 void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
-                     const collation* alphabet);
+                     const collation* alphabet, order_requests* requests = nullptr);
 
 /// Returns the value by which this key sorts the document, of kind `none` if it has none in the field.
 sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s,

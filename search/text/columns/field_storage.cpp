@@ -24,15 +24,6 @@ packed_fact pack(slot_t stored, field_columns::no_value) {
   return {stored, packed_fact::type::long_string};
 }
 
-template <class Use>
-void each_column(const field_columns::column& c, Use use) {
-  use(c.numbers);
-  use(c.large_numbers);
-  use(c.keywords);
-  use(c.booleans);
-  use(c.long_strings);
-}
-
 field_columns::column unpack(const packed_facts& facts) {
   field_columns::column c;
   facts.each([&](const packed_fact& fact) { c.add(fact); });
@@ -55,15 +46,21 @@ void field_columns::column::add(const packed_fact& fact) {
   }
 }
 
+bool field_columns::column::may_repeat() const {
+  int facts = 0;
+  each([&](const auto& one) { facts += one.repeats ? 2 : one.slots.empty() ? 0 : 1; });
+  return facts > 1;
+}
+
 std::size_t field_columns::column::size() const {
   std::size_t facts = 0;
-  each_column(*this, [&](const auto& one) { facts += one.slots.size(); });
+  each([&](const auto& one) { facts += one.slots.size(); });
   return facts;
 }
 
 std::uint64_t field_columns::column::memory_bytes() const {
   std::uint64_t bytes = sizeof *this;
-  each_column(*this, [&](const auto& one) { bytes += one.memory_bytes(); });
+  each([&](const auto& one) { bytes += one.memory_bytes(); });
   return bytes;
 }
 
@@ -90,7 +87,7 @@ field_columns::column field_columns::take(field_number f) {
 
 void field_columns::store(field_number f, column facts) {
   packed_facts packed;
-  each_column(facts, [&](const auto& one) {
+  facts.each([&](const auto& one) {
     for (std::size_t i = 0; i < one.values.size() && packed.bytes() <= packed_bytes_max; ++i)
       packed.add(pack(one.slots[i], one.values[i]));
   });
@@ -139,7 +136,7 @@ void field_columns::copy(const slot_table& slots, field_number f, slot_t from, s
   const auto c = find(f);
   if (!c) return;
   std::vector<packed_fact> copies;
-  each_column(*c, [&](const auto& one) {
+  c->each([&](const auto& one) {
     for (const auto v : one.of_slot(slots, from))
       copies.push_back(pack(slots.to_stored(to), v));
   });
@@ -162,8 +159,8 @@ term_id field_columns::replace(const keyword_in_value& keyword, term_id id) {
 }
 
 std::uint64_t field_columns::memory_bytes() const {
-  return keywords_.memory_bytes() + packed_.memory_bytes() + fact_bytes_ + capacity_bytes(in_values_) +
-         unpacked_.capacity() * (sizeof(decltype(unpacked_)::value_type) + 1);
+  return keywords_.memory_bytes() + orders_.memory_bytes() + packed_.memory_bytes() + fact_bytes_ +
+         capacity_bytes(in_values_) + unpacked_.capacity() * (sizeof(decltype(unpacked_)::value_type) + 1);
 }
 
 } // namespace troupe::search

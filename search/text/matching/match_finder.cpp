@@ -1,6 +1,7 @@
 #include "search/text/matching/match_finder.hpp"
 
 #include "search/documents/points.hpp"
+#include "search/text/matching/filter_plan.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -36,7 +37,7 @@ void each_match(const index_view& view, std::span<const expansion> terms, const 
                 Use use) {
   const auto& index = view.index();
   for (auto& e : terms)
-    for (posting_cursor at(index.postings(e.term), index.slots(), view.pacing()); at.slot() != no_slot;
+    for (posting_cursor at(index.postings(e.term), index.slots(), view.pacing()); view.seek_visible(at);
          at.next()) {
       const auto n = occurrences_in(at, fields);
       if (n > 0)
@@ -129,7 +130,11 @@ std::vector<found_match> read_phrase(const index_view& view, const phrase_terms&
   const auto aligned = std::span{parts}.first(rare);
   std::vector<found_match> found;
   std::vector<place_t> starts;
-  for (auto s = align(aligned, 0); s != no_slot; s = align(aligned, s + 1)) {
+  const auto next_from = [&](slot_t s) {
+    if (view.has_few()) s = view.visible()->next(s);
+    return s == no_slot ? s : align(aligned, s);
+  };
+  for (auto s = next_from(0); s != no_slot; s = next_from(s + 1)) {
     const bool occurs = std::ranges::all_of(parts, [&](phrase_term& t) {
       t.at.seek(s);
       return t.at.slot() == s && narrow_starts(t, fields, view.pacing(), &t == &parts.front(), starts);
@@ -157,11 +162,13 @@ std::optional<slot_set> find_large_number(const index_view& view, std::string_vi
   slot_set found(index.slots().end());
   index.fields().each([&](std::string_view name, field_number f) {
     view.pacing().spend(200);
-    if (fields.has(f) && !name.starts_with(points_mark))
-      index.columns().matches(index.slots(), view.pacing(), f, equal, found);
+    if (!fields.has(f) || name.starts_with(points_mark)) return;
+    const fact_filter filter{index.columns(), index.slots(), view.pacing(), f, fact_filter::kind::compare,
+                             {&equal}};
+    if (filter.estimate() > 0)
+      found.unite(filter.matches(cheapest_way(filter, view.visible()), view.visible(), view.requests()));
   });
   found.keep_live(index.slots());
-  if (view.visible()) found.intersect(*view.visible());
   return found;
 }
 
@@ -216,7 +223,7 @@ std::vector<found_match> find_any(const index_view& view, std::span<const expans
   if (fields.nowhere()) return found;
   std::uint64_t postings = 0;
   for (auto& e : terms)
-    postings += index.postings(e.term).live();
+    postings += std::min<std::uint64_t>(index.postings(e.term).live(), view.documents());
   const auto end = index.slots().end();
   if (terms.size() > 1 && postings > end / dense_share) {
     const auto& pacing = view.pacing();
@@ -261,7 +268,7 @@ std::vector<found_match> find_phrase(const index_view& view, std::span<const std
   }
   std::sort(wanted.begin(), wanted.end());
   const auto find = [&] { return read_phrase(view, wanted, fields); };
-  return fields.everywhere() ? view.phrase_matches(wanted, find) : find();
+  return fields.everywhere() && !view.has_few() ? view.phrase_matches(wanted, find) : find();
 }
 
 } // namespace troupe::search

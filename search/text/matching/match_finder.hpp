@@ -64,15 +64,15 @@ std::vector<std::pair<std::uint64_t, std::string_view>> words_near(const index_v
 std::vector<std::string_view> beginnings_near(const index_view& view, std::string_view typed,
                                               unsigned distance);
 
-/// Documents with any of the terms. When terms of several distances occur in one document, the smallest
-/// distance counts. Only exact matches count their occurrences: a word that is misspelt often must not rank
-/// above one that is spelt correctly once.
+/// Documents of the view with any of the terms. When terms of several distances occur in one document, the
+/// smallest distance counts. Only exact matches count their occurrences: a word that is misspelt often must
+/// not rank above one that is spelt correctly once.
 std::vector<found_match> find_any(const index_view& view, std::span<const expansion> terms,
                                   const field_choice& fields);
 
 /// Returns the documents of the view that have the whole number which a word spells, perhaps with leading
 /// zeros, in one of these fields. Returns nothing unless that number is above number_word_max, and
-/// column_source::searches_all_fields holds. It scans the numbers of all those fields.
+/// column_source::searches_all_fields holds. It asks the numbers of all those fields.
 std::optional<slot_set> find_large_number(const index_view& view, std::string_view word,
                                           const field_choice& fields);
 

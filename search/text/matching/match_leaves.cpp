@@ -220,6 +220,7 @@ public:
   }
   /// The score depends on the length alone, so most matches are skipped without computing it.
   void next_competitive(double min_score, slot_t until) override {
+    if (set_.is_list()) return next();
     const auto from = slot_ + 1;
     const auto end = std::min(until, set_.end());
     for (auto at = from; at < end; at = at / 64 * 64 + 64) {

@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "search/text/matching/filter_plan.hpp"
 #include "search/text/matching/match_finder.hpp"
 #include "search/text/matching/phrase_parts.hpp"
 #include "search/text/matching/whole_matches.hpp"
@@ -20,22 +21,6 @@ using type = query_node::type;
 /// Variants of a word that more documents have are not counted within each: they tell little about one, and
 /// the first letter of a word should be answered quickly.
 constexpr std::uint64_t counted_variants_max = 1'024;
-/// Up to so many values of a list, a scan with vector instructions for each beats one with a hash table.
-constexpr std::size_t scanned_values_max = 8;
-
-/// Whether columns and bitmaps answer the node, which then has no score.
-bool has_only_facts(const query_node& n) {
-  switch (n.tag) {
-  case type::number:
-  case type::time:
-  case type::boolean:
-  case type::keyword:
-  case type::has_field: return true;
-  case type::all_of:
-  case type::any_of: return !n.more_first && std::ranges::all_of(n.children, has_only_facts);
-  default: return false;
-  }
-}
 
 class planner {
 public:
@@ -57,7 +42,7 @@ public:
 
 private:
   cursor_ptr node(const query_node& n) {
-    view_.pacing().spend(500 + index_.slots().end() / 64);
+    view_.pacing().spend(500);
     return has_only_facts(n) ? set_matches(facts(n)) : make_scaled(unscaled(n), n.weight);
   }
   cursor_ptr unscaled(const query_node& n) {
@@ -96,10 +81,32 @@ private:
   cursor_ptr all_of(const query_node& n) {
     std::vector<cursor_ptr> wanted;
     std::vector<cursor_ptr> unwanted;
+    std::vector<const query_node*> conditions;
     for (auto& child : n.children)
-      (child.negated ? unwanted : wanted).push_back(node(child));
+      if (has_only_facts(child))
+        conditions.push_back(&child);
+      else
+        (child.negated ? unwanted : wanted).push_back(node(child));
+    if (!conditions.empty()) {
+      auto found = has_few_matches(index_, n) ? matches_of_rarest(wanted) : std::nullopt;
+      const filter_plan all{view_, conditions};
+      wanted.push_back(set_matches(all.matches(found ? &*found : candidates())));
+    }
     if (wanted.empty()) wanted.push_back(set_matches(everything()));
     return make_conjunction(std::move(wanted), std::move(unwanted), {});
+  }
+  /// Returns a list that has all their common matches, if that is quick to make.
+  std::optional<slot_set> matches_of_rarest(std::span<const cursor_ptr> all) const {
+    const auto rarest =
+        std::ranges::min_element(all, {}, [](const cursor_ptr& one) { return one->insertion_cost(); });
+    slot_set found(index_.slots().end());
+    if (rarest == all.end() || (*rarest)->insertion_cost() > found.end() / 64 ||
+        !(*rarest)->insert_all(found))
+      return std::nullopt;
+    if (const auto* among = candidates()) found.intersect(*among);
+    found.keep_live(index_.slots());
+    found.compact();
+    return found;
   }
   std::vector<cursor_ptr> all_children(const query_node& n) {
     std::vector<cursor_ptr> children;
@@ -156,7 +163,7 @@ private:
     std::uint64_t postings = 0;
     for (std::size_t i = 0; i < terms.size() && postings <= counted_variants_max; ++i)
       postings += index_.postings(terms[i]).live();
-    if (!fields_asked() && postings > counted_variants_max) {
+    if (!fields_asked() && std::min(postings, view_.documents()) > counted_variants_max) {
       auto set = view_.slots_with_any(names, terms);
       if (view_.visible()) set.intersect(*view_.visible());
       if (set.count() > counted_variants_max)
@@ -323,46 +330,14 @@ private:
     return names;
   }
 
-  /// Precondition, here and below: has_only_facts(n).
-  slot_set facts(const query_node& n) const {
-    slot_set set(index_.slots().end());
-    add_facts(n, set);
-    set.keep_live(index_.slots());
-    return set;
-  }
-  void add_facts(const query_node& n, slot_set& set) const {
-    const auto add = [&](field_number f) {
-      index_.columns().matches(index_.slots(), view_.pacing(), f, n, set);
-    };
-    if (n.children.size() > scanned_values_max && n.children.back().continues_list) {
-      if (const auto f = index_.fields().find(n.children.back().field))
-        index_.columns().matches_any(index_.slots(), view_.pacing(), *f, n.children, set);
-    } else if (n.is_range) {
-      if (const auto f = index_.fields().find(n.children.front().field))
-        index_.columns().matches_range(index_.slots(), view_.pacing(), *f, n.children, set);
-    } else if (n.tag == type::any_of) {
-      for (auto& child : n.children)
-        add_facts(child, set);
-    } else if (n.tag == type::all_of) {
-      auto all = everything();
-      for (auto& child : n.children) {
-        slot_set one(index_.slots().end());
-        add_facts(child, one);
-        child.negated ? all.subtract(one) : all.intersect(one);
-      }
-      set.unite(all);
-    } else if (n.tag == type::has_field) {
-      index_.fields().each_of(n.field, add);
-    } else if (auto f = index_.fields().find(n.field)) {
-      add(*f);
-    }
-    view_.pacing().spend(set.words() * 2);
-  }
+  /// Returns slots beyond which no match is needed, because plan() leaves those out. Null: all are.
+  const slot_set* candidates() const { return ask_.among != nullptr ? ask_.among : view_.visible(); }
+  /// Precondition: has_only_facts(n).
+  slot_set facts(const query_node& n) const { return filter_plan{view_, n}.matches(candidates()); }
   slot_set everything() const {
-    slot_set set(index_.slots().end());
-    for (std::size_t w = 0; w < set.words(); ++w)
-      set.set_word(w, index_.slots().live_word(w));
-    return set;
+    auto all = candidates() != nullptr ? *candidates() : slot_set::live_in(index_.slots());
+    view_.pacing().spend(all.elements());
+    return all;
   }
 
   const inverted_index& index_;

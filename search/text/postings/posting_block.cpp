@@ -127,8 +127,7 @@ void posting_block::read_slots(std::uint32_t from, std::uint32_t count, slot_t b
 void posting_block::insert_slots(const slot_table& slots, slot_set& into) const {
   std::array<slot_t, block_postings> at;
   read_slots(slots, at.data());
-  for (std::size_t i = 0; i < size_; ++i)
-    into.insert(at[i]);
+  into.insert(std::span{at}.first(size_));
 }
 
 void posting_block::read_counts(std::uint32_t* out) const {

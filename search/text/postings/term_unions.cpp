@@ -47,7 +47,7 @@ slot_set term_unions::of(const inverted_index& index, pace pacing, const std::st
     wanted.insert(t);
   pacing.spend(terms.size() * 2);
   auto one = take(index, name, wanted);
-  const bool is_new = one.terms.words() == 0;
+  const bool is_new = one.terms.end() == 0;
   one.terms.grow(wanted.end());
   one.slots.grow(table.end());
   for (auto s = is_new ? table.end() : one.end; s < table.end(); ++s) {
@@ -75,7 +75,7 @@ slot_set term_unions::of(const inverted_index& index, pace pacing, const std::st
 std::uint64_t term_unions::memory_bytes() const {
   std::uint64_t bytes = 0;
   for (const auto& one : kept_)
-    bytes += (one.terms.words() + one.slots.words()) * sizeof(std::uint64_t);
+    bytes += one.terms.memory_bytes() + one.slots.memory_bytes();
   return bytes;
 }
 

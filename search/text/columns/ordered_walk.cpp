@@ -1,0 +1,72 @@
+#include "search/text/columns/ordered_walk.hpp"
+
+#include "base/rfc3339.hpp"
+
+namespace troupe::search {
+
+namespace {
+
+/// Reading a string takes as long as so many steps of a walk, and reading a number as long as one.
+constexpr std::uint64_t steps_of_string = 8;
+
+/// Returns the undecided slots up to the key at which there are as many as are wanted, or nothing if that
+/// takes too many steps.
+std::optional<slot_set> walk(const value_order& order, const fact_slots& facts, const slot_table& table,
+                             pace pacing, bool descending, const slot_choice& choice, std::uint64_t steps) {
+  auto runs = order.find({0, UINT32_MAX});
+  slot_set found(table.end());
+  std::size_t count = 0;
+  value_order::key last = 0;
+  const auto head = [descending](auto run) { return descending ? ~run.back() : run.front(); };
+  for (; !runs.empty() && steps > 0; --steps) {
+    pacing.spend(20);
+    const auto run = std::ranges::min_element(runs, {}, head);
+    const auto next = descending ? run->back() : run->front();
+    if (std::exchange(last, value_order::key_of(next)) != value_order::key_of(next) && count >= choice.wanted)
+      return found;
+    *run = descending ? run->first(run->size() - 1) : run->subspan(1);
+    if (run->empty()) runs.erase(run);
+    const auto s = table.from_stored(facts[value_order::position_of(next)]);
+    if (!choice.undecided.contains(s) || found.contains(s)) continue;
+    found.insert(s);
+    ++count;
+  }
+  return std::nullopt;
+}
+
+} // namespace
+
+void keep_first_by_order(const inverted_index& index, pace pacing, field_number f, bool descending,
+                         slot_choice& choice, order_requests* requests) {
+  const auto& columns = index.columns();
+  const auto c = columns.find(f);
+  const bool of_times = c->numbers.slots.empty();
+  const auto& facts = of_times ? c->keywords.slots : c->numbers.slots;
+  const auto facts_min = columns.source().ordered_facts_min;
+  // In a sort, numbers mix with large numbers, and strings come behind the other types.
+  if (facts.size() < facts_min || (of_times ? facts.size() != c->size() : !c->large_numbers.slots.empty()))
+    return;
+  const auto matches = choice.undecided.count();
+  const auto steps = matches * (of_times ? steps_of_string : 1);
+  if (matches < facts_min / 64 ||
+      2 * choice.wanted * facts.size() / std::max<std::uint64_t>(matches, 1) > steps)
+    return;
+  const order_name name{f, of_times ? order_name::type::keywords : order_name::type::numbers, of_times};
+  const auto* order = columns.orders().find(name);
+  if (order == nullptr) {
+    if (requests != nullptr &&
+        (!of_times || parse_rfc3339(columns.keyword(c->keywords.values.back()).view())))
+      requests->insert(name);
+    return;
+  }
+  // The strings that are no times have the key 0, but another place in a sort.
+  if (facts.size() - order->covered() > steps || (of_times && !order->find({0, 0}).empty())) return;
+  auto first = walk(*order, facts, index.slots(), pacing, descending, choice, steps);
+  if (!first) return;
+  pacing.spend(10 * (facts.size() - order->covered()));
+  for (auto at = order->covered(); at < facts.size(); ++at)
+    if (const auto s = index.slots().from_stored(facts[at]); choice.undecided.contains(s)) first->insert(s);
+  choice.undecided = *std::move(first);
+}
+
+} // namespace troupe::search

@@ -64,9 +64,7 @@ struct raft_driver::request_dispatch {
   }
   void operator()(const access_request& asked) const {
     if (asked.local_login) to.gate_.add_local_login(*asked.local_login);
-    auto listing = to.ctx_.facts.access.list(asked, r.from.caller);
-    listing.revision = to.ctx_.facts.revision;
-    to.ctx_.answers.add(caller, answer{r.id, std::move(listing)});
+    to.listings_.accept(r, asked, caller);
   }
   void operator()(const renew_leases_request& renewal) const {
     to.leases_.renewals.accept(r, renewal, caller);
@@ -232,6 +230,7 @@ void raft_driver::handle(const tick& t) {
     next_sweep_ms_ = now_ms + sweep_period_ms;
     submit_waiting();
     gate_.refuse_overdue();
+    listings_.time_passed();
     writes_.refuse_overdue();
     reads_.refuse_overdue();
     reads_.end_watches(refuse_watches(ctx_, stall_));

@@ -19,6 +19,7 @@
 #include "actors/raft/replicas/backup_schedule.hpp"
 #include "actors/raft/replicas/replica_check.hpp"
 #include "actors/raft/requests/access_gate.hpp"
+#include "actors/raft/requests/access_listings.hpp"
 #include "actors/raft/requests/client_reads.hpp"
 #include "actors/raft/requests/client_writes.hpp"
 #include "actors/raft/requests/commit_timer.hpp"
@@ -110,6 +111,7 @@ private:
   search_services search_{ctx_};
   leader_loss without_leader_{ctx_};
   disk_stall stall_{ctx_};
+  access_listings listings_{ctx_};
   replica_check replicas_{ctx_, [this] { backups_.leader_changed(); }};
   backup_schedule backups_{ctx_, reads_, snapshots_, replicas_};
 

@@ -11,6 +11,9 @@ namespace troupe::net {
 struct memory_budget {
   /// An answer of at most this size is always allowed.
   static constexpr std::size_t small_answer = std::size_t{16} * 1024;
+  /// So is a request of at most this size, or clients that read nothing could keep others from renewing a
+  /// lease. The number of requests is bounded elsewhere.
+  static constexpr std::size_t small_request = 1024;
   /// A request of more than this size also needs the consent of `can_process`.
   static constexpr std::size_t large_request = std::size_t{256} * 1024;
 
@@ -27,9 +30,9 @@ struct memory_budget {
   bool full() const { return used >= limit(); }
   /// Adds `bytes` of a request to `used`; the caller subtracts them later. Returns false and counts nothing
   /// if they do not fit, or if the request is large and `can_process` refuses. `earlier`, the bytes already
-  /// reserved for the same request, only counts towards large_request.
+  /// reserved for the same request, only counts towards its size.
   bool reserve(std::size_t bytes, std::size_t earlier = 0) {
-    if (!fits(bytes)) return false;
+    if (earlier + bytes > small_request && !fits(bytes)) return false;
     if (earlier + bytes > large_request && can_process && !can_process(used + bytes)) return false;
     used += bytes;
     return true;

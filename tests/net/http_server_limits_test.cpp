@@ -214,7 +214,7 @@ TEST_P(http_server_limits_test, repeats_the_requests_whose_responses_found_no_ro
   EXPECT_EQ(counters().in_flight, 0U);
 }
 
-TEST_P(http_server_limits_test, refuses_bodies_and_large_responses_while_the_memory_is_full) {
+TEST_P(http_server_limits_test, refuses_large_bodies_and_responses_while_the_memory_is_full) {
   budget->memory.max = 6 * 1024 * 1024;
   start();
   {
@@ -225,10 +225,10 @@ TEST_P(http_server_limits_test, refuses_bodies_and_large_responses_while_the_mem
     bool fits = true;
     on_server([&] { fits = budget->memory.can_hold(memory_budget::small_answer + 1); });
     EXPECT_FALSE(fits);
-    EXPECT_EQ(refusal_of(put("/a", "x")), 503u);
+    EXPECT_EQ(refusal_of(put("/a", std::string(memory_budget::small_request + 1, 'x'))), 503u);
     http_client other{address()};
-    other.send(get("/a"));
-    EXPECT_EQ(other.receive()->status, 200u) << "small responses are always possible";
+    other.send(put("/a", "x"));
+    EXPECT_EQ(other.receive()->status, 200u) << "small requests and responses are always possible";
   }
   EXPECT_TRUE(eventually([](const server_counters& now) { return now.memory_bytes == 0; }))
       << "the memory of a closed connection is released";

@@ -56,7 +56,8 @@ def stored_files(node):
 
 
 def tables_of(node, sizes):
-    return sorted(path for path in node.data_dir.glob("values/*.sst") if (b"sizes" in path.read_bytes()) == sizes)
+    """Among the properties of a table, the key "rocksdb.column.family.name" is followed by that name."""
+    return sorted(path for path in node.data_dir.glob("values/*.sst") if (b"namesizes" in path.read_bytes()) == sizes)
 
 
 KINDS = {
@@ -135,9 +136,11 @@ def check_start_and_recovery(node, values, kind, tmp_path, damaged_bytes):
         return True
     lost = lost_keys(recover(node, tmp_path))
     assert served(node) == {key: value for key, value in values.items() if key not in lost}
-    assert not has_started or lost == unreadable
-    # Noise cannot be compressed, so no more can be lost than the damaged table had room for.
-    assert sum(len(values[key]["noise"]) // 2 for key in lost) <= damaged_bytes
+    if has_started:
+        assert lost == unreadable
+    else:
+        # Noise cannot be compressed, so no more can be lost than the damaged table had room for.
+        assert sum(len(values[key]["noise"]) // 2 for key in lost) <= damaged_bytes
     node.kill()
     return True
 

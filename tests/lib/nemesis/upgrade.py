@@ -181,8 +181,9 @@ class WithAStopAfterAMistake(WithAStop):
         node.program = self.this
         node.start()
         wait_until(lambda: "stop all nodes and upgrade them together" in node.process.log(), 30, "the advice")
-        self.work()
-        assert all(other.alive_or_fail() for other in others) and not node.ready()
+        time.sleep(self.options.pause_s)  # The clients go on.
+        assert all(other.alive_or_fail() for other in others)
+        assert b"before 0.6.0" in node.request("GET", "/readyz")[1]
         self.say(f"{node.id} runs this version alone, and says what to do")
         super()._break_things()
 

@@ -25,8 +25,8 @@ public:
   /// Whether merged() has to copy and sort the ranges.
   bool has_several_roles() const { return of_roles_.size() > 1; }
   shared_ranges merged() const;
-
   /// Two are equal if they refer to the same roles, as those were at one time.
+  // NOLINTNEXTLINE(modernize-use-nullptr): the comparison with 0 that the compiler writes
   friend auto operator<=>(const granted_keys&, const granted_keys&) = default;
 
 private:

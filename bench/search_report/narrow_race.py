@@ -29,6 +29,7 @@ from .peers import Searcher
 from .tenant_data import APPLICATIONS, Application, Query, Record, tenant_of
 
 QUERIES, USERS, SECONDS = 200, 400, 0.25
+SETTINGS = {**TEXT_INDEX, "limits": {"idle_timeout": "1h"}}
 Call = Callable[[], object]
 
 
@@ -102,7 +103,7 @@ def rows(folder: Path, rounds: int, name: str, sizes: list[int]) -> list[Row]:
     with contextlib.ExitStack() as stack:
         for size in sorted(sizes):
             records = app.records(size)
-            system = stack.enter_context(TroupeWithUsers(folder / f"narrow-{size}", TEXT_INDEX, size=1))
+            system = stack.enter_context(TroupeWithUsers(folder / f"narrow-{size}", SETTINGS, size=1))
             nodes.append(Node(system, app, records))
         server = stack.enter_context(postgres.running())
         table, smallest, node = Table(server, app, records), nodes[0], nodes[-1]

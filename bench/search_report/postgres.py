@@ -1,5 +1,7 @@
 """A PostgreSQL server for one measurement. Needs the Python that `stores.py` installs."""
 
+# mypy: allow-untyped-calls
+
 import contextlib
 import os
 import shutil

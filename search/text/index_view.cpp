@@ -87,7 +87,7 @@ const std::vector<term_id>& index_view::own_words(std::string_view beginning) co
     });
   });
   std::ranges::sort(found);
-  found.erase(std::ranges::unique(found).begin(), found.end());
+  found.erase(std::unique(found.begin(), found.end()), found.end());
   return last.emplace(beginning, std::vector(found.begin(), found.end())).second;
 }
 

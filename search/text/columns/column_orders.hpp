@@ -23,7 +23,7 @@ struct order_name {
   /// the key of a keyword is its number.
   bool by_time = false;
 
-  friend auto operator<=>(const order_name&, const order_name&) = default;
+  friend auto operator<=>(const order_name&, const order_name&) = default; // NOLINT(modernize-use-nullptr)
 };
 
 /// Searches change nothing in an index, so each worker collects its own requests.

@@ -178,7 +178,8 @@ std::optional<std::vector<value_order::key_range>> fact_filter::wanted_keys(cons
   if (what_ == kind::compare && common.least <= common.most) ranges.push_back(common);
   // Values of a list with the same key would name their candidates again and again.
   std::ranges::sort(ranges, {}, &value_order::key_range::least);
-  ranges.erase(std::ranges::unique(ranges, {}, &value_order::key_range::least).begin(), ranges.end());
+  const auto is_same = [](auto a, auto b) { return a.least == b.least; };
+  ranges.erase(std::unique(ranges.begin(), ranges.end(), is_same), ranges.end());
   return ranges;
 }
 

@@ -5,6 +5,8 @@
 import argparse
 import contextlib
 import gzip
+import random
+import re
 import shutil
 import subprocess
 from collections.abc import Callable, Iterator
@@ -19,7 +21,7 @@ from . import texts
 from .peers import Json, Searcher
 
 DICTIONARY = Path("/usr/share/dictd/gcide.dict.dz")
-TEXT_WORDS, COPIES = 100, 10
+TEXT_WORDS, COPIES, TYPED_QUERIES = 100, 10, 3_000
 QUERIES = Path(__file__).with_name("queries.txt").read_text(encoding="utf-8").splitlines()
 SEVERAL_WORDS = [query for query in QUERIES if " " in query]
 KINDS: dict[str, tuple[str, Callable[[str], str]]] = {
@@ -45,6 +47,25 @@ def peer() -> str:
 def pieces() -> list[str]:
     words = gzip.decompress(DICTIONARY.read_bytes()).decode("utf-8", "replace").split()
     return [" ".join(words[first:first + TEXT_WORDS]) for first in range(0, len(words), TEXT_WORDS)]
+
+
+def typed_queries(all_texts: list[str]) -> Iterator[str]:
+    """Yields neighbouring words of WordNet's glosses, never the same twice. A third of the queries also have the name of
+    a person or a place that no text has."""
+    known = {word for text in set(all_texts) for word in re.findall("[a-z]+", text.lower())}
+    instances = [line.split()[4] for line in (texts.WORDNET / "data.noun").read_text(encoding="latin-1").splitlines()
+                 if " @i " in line]
+    names = sorted({word for one in instances for word in re.findall("[a-z]+", one.lower())} - known)
+    dice, glosses, seen = random.Random(1), texts.glosses(), set()
+    while True:
+        words = re.findall("[a-z]+", dice.choice(glosses).lower())
+        first = dice.randrange(max(1, len(words) - 2))
+        chosen = words[first:first + dice.randint(2, 4)]
+        if len(seen) % 3 == 0:
+            chosen[:1] = [dice.choice(names)]
+        if chosen and (query := " ".join(chosen)) not in seen:
+            seen.add(query)
+            yield query
 
 
 def body(q: str, **options: object) -> Json:
@@ -117,7 +138,11 @@ def rows(options: argparse.Namespace) -> list[Row]:
                 raise RuntimeError(f"{title}: troupe has {matches[0]} matches, and Lucene {matches[1]}")
             found.append(row(f"{title} among {len(all_texts):,} texts", time_of(ours, bodies(kind)),
                              "Lucene", partial(theirs.cpu_ms, kind, seconds)))
-        found.append(row("a default search", time_of(ours, [body(words) for words in QUERIES]),
-                         "`typos=false`", time_of(ours, [body(words, typos=False) for words in QUERIES])))
+        typed = typed_queries(all_texts)
+
+        def time_of_new(**asked: object) -> float:
+            return ours.cpu_ms([body(next(typed), **asked) for _ in range(TYPED_QUERIES)], 0, at_rest=True)
+
+        found.append(row("a default search", time_of_new, "`typos=false`", partial(time_of_new, typos=False)))
         absent = [body("qzxjv", syntax="query")] * 100
         return [*found, Row("a word that no text has, CPU ms", time_of(ours, absent)())]

@@ -25,16 +25,17 @@ public:
   edit_distances(std::string_view word, unsigned max)
       : whole_(word), max_(max), beyond_(static_cast<std::uint8_t>(max + 1)) {
     if (word.size() > edit_bytes_max) return;
-    for (std::size_t i = 0; i < word.size();)
-      word_[size_++] = next_point(word, i);
+    for (std::size_t i = 0; i < word.size(); ++size_) {
+      first_bytes_[size_] = static_cast<std::uint8_t>(word[i]);
+      word_[size_] = next_point(word, i);
+    }
     for (std::size_t j = 0; j <= std::min<std::size_t>(size_, max + 1); ++j)
       rows_[0][j] = static_cast<std::uint8_t>(j);
   }
 
   /// The distance; max + 1 when it is larger than max.
   unsigned to(std::string_view other) {
-    if (other == whole_) return 0;
-    if (other.size() > edit_bytes_max || whole_.size() > edit_bytes_max) return beyond_;
+    if (!can_compare(other)) return other == whole_ ? 0 : beyond_;
     keep_shared_rows(other);
     while (ends_[depth_] < other.size()) {
       if (is_hopeless()) return beyond_;
@@ -45,7 +46,7 @@ public:
 
   /// The bytes of the shortest beginning of `other` that is within the distance; 0: it has none.
   std::size_t near_beginning(std::string_view other) {
-    if (other.size() > edit_bytes_max || whole_.size() > edit_bytes_max) return 0;
+    if (!can_compare(other)) return 0;
     keep_shared_rows(other);
     for (std::size_t depth = 1; depth <= depth_; ++depth)
       if (distance_at(depth) <= max_) return ends_[depth];
@@ -60,6 +61,19 @@ public:
   /// far away as well. 0: nothing is known of them.
   std::size_t hopeless_bytes() const { return is_hopeless() ? ends_[depth_] : 0; }
 
+  /// Returns false if all words are too far away, with all their longer beginnings, that begin with `shared`
+  /// bytes of the last other word and go on with the byte `next`.
+  bool may_follow(std::size_t shared, std::uint8_t next) const {
+    auto depth = std::min(shared, depth_);
+    while (ends_[depth] > shared)
+      --depth;
+    if (ends_[depth] != shared || least_[depth] < max_ || whole_.size() > edit_bytes_max) return true;
+    // No edit is left, so the next code point has to be the right one. That also holds for an exchange.
+    for (auto j = depth > max_ ? depth - max_ : 0; j < std::min(size_, depth + max_ + 1); ++j)
+      if (first_bytes_[j] == next && rows_[depth][j] <= max_) return true;
+    return false;
+  }
+
 private:
   using row = std::array<std::uint8_t, edit_bytes_max + 2>;
 
@@ -68,6 +82,13 @@ private:
     at += c.size;
     // An invalid byte counts as a code point that differs from all valid ones.
     return c.valid ? c.value : c.value | 0x80000000U;
+  }
+
+  /// Forgets the last other word if this one cannot be compared.
+  bool can_compare(std::string_view other) {
+    const bool fits = other.size() <= edit_bytes_max && whole_.size() <= edit_bytes_max;
+    if (!fits) depth_ = 0;
+    return fits;
   }
 
   /// Of so many code points of the last other word.
@@ -127,6 +148,7 @@ private:
   std::uint8_t beyond_;
   std::size_t size_ = 0; ///< code points of the word
   std::array<char32_t, edit_bytes_max> word_;
+  std::array<std::uint8_t, edit_bytes_max> first_bytes_; ///< of these code points
   // Of the last other word, by the number of its code points:
   std::size_t depth_ = 0;
   std::array<char, edit_bytes_max> bytes_;

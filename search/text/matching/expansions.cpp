@@ -7,14 +7,26 @@ namespace troupe::search {
 
 namespace {
 
+/// Walks the dictionary as term_dictionary::each_until() does, past the words that `distances` rules out.
+template <class Use>
+void walk_words(const index_view& view, const edit_distances& distances, Use use) {
+  const auto& words = view.index().words();
+  words.each_until(
+      [&](term_id w) -> std::size_t {
+        view.pacing().spend(80);
+        return use(w, words.text(w));
+      },
+      [&](std::size_t shared, std::uint8_t next) { return distances.may_follow(shared, next); });
+}
+
 /// Calls use(word, distance) for the words in documents that are near enough.
 template <class Use>
 void each_near(const index_view& view, std::string_view word, unsigned distance, Use use) {
   edit_distances distances{word, distance};
-  view.index().words().each_until([&](term_id w) -> std::size_t {
-    view.pacing().spend(200);
-    const auto apart = distances.to(view.index().words().text(w));
+  walk_words(view, distances, [&](term_id w, std::string_view text) -> std::size_t {
+    const auto apart = distances.to(text);
     if (apart > distance) return distances.hopeless_bytes();
+    view.pacing().spend(200);
     if (view.term_of(w) != no_term) use(w, apart);
     return 0;
   });
@@ -52,9 +64,7 @@ std::vector<std::string_view> beginnings_near(const index_view& view, std::strin
                                               unsigned distance) {
   std::vector<std::string_view> found;
   edit_distances distances{typed, distance};
-  view.index().words().each_until([&](term_id w) {
-    view.pacing().spend(200);
-    const auto word = view.index().words().text(w);
+  walk_words(view, distances, [&](term_id, std::string_view word) {
     const auto bytes = distances.near_beginning(word);
     if (bytes == 0) return distances.hopeless_bytes();
     found.push_back(word.substr(0, bytes));

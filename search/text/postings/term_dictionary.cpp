@@ -126,21 +126,61 @@ void term_dictionary::sort_new_terms() {
   // instead of comparing it with every old one.
   auto old = sorted_.size();
   auto to = old + unsorted_.size();
-  make_room(sorted_, to);
-  sorted_.resize(to);
+  const auto each_list = [this](auto change) {
+    change(sorted_);
+    change(shared_);
+    change(branches_);
+  };
+  each_list([to](auto& list) {
+    make_room(list, to);
+    list.resize(to);
+  });
   for (auto waiting = unsorted_.size(); waiting > 0; --waiting) {
     const auto id = unsorted_[waiting - 1];
     const auto from = static_cast<std::size_t>(
         std::upper_bound(sorted_.begin(), sorted_.begin() + static_cast<std::ptrdiff_t>(old), id, before) -
         sorted_.begin());
-    std::move_backward(sorted_.begin() + static_cast<std::ptrdiff_t>(from),
-                       sorted_.begin() + static_cast<std::ptrdiff_t>(old),
-                       sorted_.begin() + static_cast<std::ptrdiff_t>(to));
+    each_list(
+        [&](auto& list) { std::move_backward(list.data() + from, list.data() + old, list.data() + to); });
     to -= old - from;
     old = from;
     sorted_[--to] = id;
+    unsorted_[waiting - 1] = static_cast<term_id>(to); // from here on it is the position
+  }
+  for (const auto at : unsorted_) {
+    note_branch(at);
+    if (at + 1 < sorted_.size()) note_branch(at + 1);
   }
   unsorted_.clear();
+}
+
+void term_dictionary::note_branch(std::size_t at) {
+  const auto own = text(sorted_[at]);
+  const auto before = at == 0 ? std::string_view{} : text(sorted_[at - 1]).substr(0, shared_max);
+  const auto differs = std::ranges::mismatch(own, before).in1;
+  shared_[at] = static_cast<std::uint8_t>(differs - own.begin());
+  branches_[at] = differs == own.end() ? 0 : static_cast<std::uint8_t>(*differs);
+}
+
+void term_dictionary::note_all_branches() {
+  shared_ = std::vector<std::uint8_t>(sorted_.size());
+  branches_ = std::vector<std::uint8_t>(sorted_.size());
+  for (std::size_t at = 0; at < sorted_.size(); ++at)
+    note_branch(at);
+}
+
+std::size_t term_dictionary::next_sharing_less(std::size_t from, std::size_t bytes) const {
+  static_assert(std::endian::native == std::endian::little && shared_max < 128);
+  constexpr std::uint64_t ones = 0x0101'0101'0101'0101;
+  // Eight at a time. The first byte that is smaller gets its highest bit set, and none before it does.
+  for (; from + 8 <= shared_.size(); from += 8) {
+    const auto eight = read_number<std::uint64_t>(reinterpret_cast<const char*>(&shared_[from]));
+    if (const auto smaller = (eight - ones * bytes) & ones << 7; smaller != 0)
+      return from + static_cast<std::size_t>(std::countr_zero(smaller)) / 8;
+  }
+  while (from < shared_.size() && shared_[from] >= bytes)
+    ++from;
+  return from;
 }
 
 std::pair<std::size_t, std::size_t> term_dictionary::sorted_range(std::string_view front) const {
@@ -168,12 +208,14 @@ void term_dictionary::remove(std::span<const term_id> ids) {
       begins_[id] = kept.add(text(id));
   }
   strings_ = std::move(kept);
+  note_all_branches();
   fill_table({});
 }
 
 std::uint64_t term_dictionary::memory_bytes() const {
   return capacity_bytes(recent_) + capacity_bytes(table_) + strings_.memory_bytes() + begins_.memory_bytes() +
-         capacity_bytes(free_) + capacity_bytes(sorted_) + capacity_bytes(unsorted_);
+         capacity_bytes(free_) + capacity_bytes(sorted_) + capacity_bytes(shared_) +
+         capacity_bytes(branches_) + capacity_bytes(unsorted_);
 }
 
 } // namespace troupe::search

@@ -1,7 +1,7 @@
 #pragma once
 
 // Maps strings to dense numbers: an open-addressing hash table of the numbers, and the numbers sorted by
-// string for prefix searches. A string takes about 15 bytes beside its own. Numbers are reused after
+// string for prefix searches. A string takes about 17 bytes beside its own. Numbers are reused after
 // remove().
 
 #include "search/documents/paged_array.hpp"
@@ -60,32 +60,17 @@ public:
                                [&](term_id id) { return text(id).starts_with(front) && fits(id); });
   }
 
-  /// Calls use(id), which returns how many bytes of the string, from its beginning, make further strings with
-  /// the same beginning superfluous; 0: none. Alphabetical order, but for the newest strings, which come
-  /// last.
-  template <class Use>
-  void each_until(Use use) const {
+  /// Walks the strings as a trie. Calls use(id), which returns how many bytes of the string, from its
+  /// beginning, make further strings with the same beginning superfluous; 0: none. Before that it may ask
+  /// may_follow(shared, byte) whether strings are wanted that have so many bytes of the last used one, and
+  /// then this byte. Alphabetical order, but for the newest strings, which come last.
+  template <class Use, class MayFollow>
+  void each_until(Use use, MayFollow may_follow) const {
     for (std::size_t i = 0; i < sorted_.size();) {
-      const auto skipped = use(sorted_[i]);
-      if (skipped == 0) {
-        ++i;
-        continue;
-      }
-      const auto front = text(sorted_[i]).substr(0, skipped);
-      // Galloping search: most ranges are short.
-      std::size_t stride = 1;
-      auto from = i + 1;
-      auto to = from;
-      while (to < sorted_.size() && text(sorted_[to]).starts_with(front)) {
-        from = to + 1;
-        to += stride;
-        stride *= 2;
-      }
-      const auto end = sorted_.begin() + static_cast<std::ptrdiff_t>(std::min(to, sorted_.size()));
-      i = static_cast<std::size_t>(
-          std::partition_point(sorted_.begin() + static_cast<std::ptrdiff_t>(from), end,
-                               [&](term_id id) { return text(id).starts_with(front); }) -
-          sorted_.begin());
+      const std::size_t shared = shared_[i];
+      const bool is_wanted = i == 0 || shared == shared_max || may_follow(shared, branches_[i]);
+      const std::size_t skipped = is_wanted ? use(sorted_[i]) : shared + 1;
+      i = skipped == 0 || skipped > shared_max ? i + 1 : next_sharing_less(i + 1, skipped);
     }
     for (auto id : unsorted_)
       use(id);
@@ -119,6 +104,7 @@ public:
 
 private:
   static constexpr std::size_t removed_share = 8;
+  static constexpr std::size_t shared_max = 127;
 
   /// A short string that was interned not long ago. Texts repeat their words, and this saves two cache
   /// misses.
@@ -141,6 +127,11 @@ private:
   /// Makes the table anew, with room for half as many more strings. Returns whether they all differ.
   bool fill_table(const pace& pacing);
   std::pair<std::size_t, std::size_t> sorted_range(std::string_view front) const;
+  /// Sets `shared_` and `branches_` for this position of `sorted_`.
+  void note_branch(std::size_t at);
+  void note_all_branches();
+  /// Returns the first position from `from` on whose `shared_` is below `bytes`, or the end.
+  std::size_t next_sharing_less(std::size_t from, std::size_t bytes) const;
 
   std::vector<recent_term> recent_; ///< by a hash of the string; size is a power of two
   /// Linear probing. A cell is 0, or has a number plus 1 in the bits of id_mask_ and bits of the hash above.
@@ -149,7 +140,10 @@ private:
   string_pages strings_;
   paged_array<std::uint32_t> begins_; ///< positions in strings_; 0: the number is free
   std::vector<term_id> free_;
-  std::vector<term_id> sorted_;   ///< by string
+  std::vector<term_id> sorted_; ///< by string
+  /// For each of `sorted_`: how many first bytes it shares with the one before, up to shared_max, and its
+  /// next byte. With these, a walk passes most strings without reading them.
+  std::vector<std::uint8_t> shared_, branches_;
   std::vector<term_id> unsorted_; ///< added since sort_new_terms(); few compared to sorted_
   std::size_t used_ = 0;
 };

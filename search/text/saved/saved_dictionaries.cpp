@@ -47,6 +47,7 @@ std::vector<bool> term_dictionary::read(index_reader& in) {
   used_ = sorted_.size() + unsorted_.size();
   in.require(used_ + free_.size() == limit(), "a dictionary lacks strings");
   if (in.failed() || !in.require(fill_table(in.pacing()), "a dictionary has a string twice")) return {};
+  note_all_branches();
   for (const auto id : free_)
     listed[id] = false;
   return listed;

@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 27;
+inline constexpr feature_level feature_level_newest = 28;
 /// The level of release 0.6.0. A node admits no peer that does not know it, sends at least at this level, and
 /// takes the writes of clients only once it is in force. So only stored data needs conditions on lower
 /// levels.
@@ -85,6 +85,7 @@ inline constexpr feature_level search_defaults = 25; ///< A client can turn them
 /// And a first administrator whose token does not expire.
 inline constexpr feature_level remembered_archive = 26;
 inline constexpr feature_level definition_tags = 27; ///< conditional changes of users, roles and collections
+inline constexpr feature_level search_plans = 28;    ///< in the answers to clients
 
 } // namespace levels
 

@@ -46,6 +46,11 @@ std::uint32_t fill_of(const search_request& request) {
   return request.fill.value_or(is_sorted_by_field(request) ? 1 : usual_page);
 }
 
+std::string_view name_of(plan_step::way way) {
+  constexpr std::string_view names[]{"prefix", "keys", "words", "scan", "index", "test"};
+  return names[static_cast<std::size_t>(way)];
+}
+
 bool needs_level_25(const search_request& request) {
   return request.relevant == false || request.optional_stop_words || !request.patched_fields.empty() ||
          std::ranges::any_of(request.further, needs_level_25);

@@ -288,6 +288,27 @@ struct facet_range {
   friend bool operator==(const facet_range&, const facet_range&) = default;
 };
 
+/// One of the steps in which a search has narrowed down the values that may be hits.
+struct plan_step {
+  enum class way : std::uint8_t {
+    prefix, ///< It listed the keys with a prefix.
+    keys,   ///< It looked up search_request::keys.
+    words,  ///< It found the values with the rare words of the query.
+    scan,   ///< It read a field of all values.
+    index,  ///< It looked a field up in an ordered index.
+    test,   ///< It read a field of the values that the steps before had left.
+  };
+
+  way by = way::scan;
+  std::string field;         ///< empty for the first three ways
+  std::uint64_t matches = 0; ///< among the values that the steps before had left
+
+  friend bool operator==(const plan_step&, const plan_step&) = default;
+};
+/// Further steps are not shown.
+inline constexpr std::size_t plan_steps_max = 64;
+std::string_view name_of(plan_step::way way);
+
 enum class search_outcome : std::uint8_t {
   ok = 0,
   bad_request = 1, ///< `part`, `detail`, `begin` and `end` say what is wrong
@@ -322,6 +343,8 @@ struct search_result {
   bool counts_cut = false;    ///< more values are similar enough than total, facets and groups have counted
   std::int64_t now_ms = 0;    ///< with search_request::matches_from: what the filter took for now
   bool text_fallback = false; ///< it was needed, and a warning says why. Part of feature level 22
+  /// With search_request::explain, if the caller may read all keys. Part of feature level 28.
+  std::vector<plan_step> plan = {};
 
   friend bool operator==(const search_result&, const search_result&) = default;
 };

@@ -27,6 +27,9 @@ constexpr bool is_valid(facet_value::type v) {
 constexpr bool is_valid(search_syntax v) {
   return v <= search_syntax::query;
 }
+constexpr bool is_valid(plan_step::way v) {
+  return v <= plan_step::way::test;
+}
 constexpr bool is_valid(search_outcome v) {
   return v <= search_outcome::no_index;
 }
@@ -284,7 +287,13 @@ void serialize(Archive& ar, facet_range& v, unsigned) {
       if (!exact->empty()) require_json_number(*exact);
 }
 template <class Archive>
-void serialize_one(Archive& ar, search_result& v) {
+void serialize(Archive& ar, plan_step& v, unsigned) {
+  ar& v.by;
+  ar& v.field;
+  ar& v.matches;
+}
+template <class Archive>
+void serialize_one(Archive& ar, search_result& v, unsigned level) {
   ar& v.code;
   ar& v.hits;
   ar& v.total;
@@ -303,11 +312,12 @@ void serialize_one(Archive& ar, search_result& v) {
   ar& v.counts_cut;
   ar& v.now_ms;
   ar& v.text_fallback;
+  if (level >= levels::search_plans) ar& v.plan;
 }
 template <class Archive>
-void serialize(Archive& ar, search_result& v, unsigned) {
-  serialize_one(ar, v);
-  serialize_list(ar, v.further, [&](search_result& one) { serialize_one(ar, one); });
+void serialize(Archive& ar, search_result& v, unsigned level) {
+  serialize_one(ar, v, level);
+  serialize_list(ar, v.further, [&](search_result& one) { serialize_one(ar, one, level); });
 }
 
 template <class Archive>

@@ -94,7 +94,6 @@ raft_options options_of_raft(node_parts& p) {
   o.memory = p.memory;
   o.report = [metrics = p.metrics, memory = p.memory_gauges, backups = p.backup_gauges, gateway = p.gateway,
               alive = p.alive](const raft_report& now) {
-    alive->watch_this_thread("the actor loop");
     alive->disk_hangs(now.log_stalled_ms >= disk_stall::patience_ms && !now.log.disk_full);
     metrics->show(now);
     memory->show(now.usage);

@@ -13,6 +13,7 @@
 #include "net/secrets/secrets.hpp"
 #include "node/actor_options.hpp"
 #include "node/client_port.hpp"
+#include "node/light_messages.hpp"
 #include "node/timed_actor.hpp"
 #include "program/machine_cores.hpp"
 
@@ -53,10 +54,18 @@ runs apart_if_cores() {
   return cores_of_process() >= cores_min ? runs::apart : runs::on_loop;
 }
 
+/// Where an actor runs, and for which messages it may borrow the thread of the front end.
+struct placement {
+  placement(runs usually, light_messages borrows_for = {}) : where(usually), light(borrows_for) {}
+
+  runs where;
+  light_messages light;
+};
+
 /// `name` is that of the actor in the metric of the longest turns.
 template <class... Ts>
-auto spawn(const shared_parts& p, const std::string& name, runs where, Ts&&... behavior_and_arguments) {
-  return spawn_timed(*p->system, p->turns->of(name), where == runs::apart,
+auto spawn(const shared_parts& p, const std::string& name, placement place, Ts&&... behavior_and_arguments) {
+  return spawn_timed(*p->system, p->turns->of(name), place.where == runs::apart, place.light,
                      std::forward<Ts>(behavior_and_arguments)...);
 }
 
@@ -95,19 +104,21 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
                    }});
   const auto storage_runs = p->data.values ? runs::apart : apart_if_cores();
   if (storage_runs == runs::on_loop) out.push_back(side_worker_for(p, "storage_worker", p->storage_worker));
-  out.push_back({"storage", [p, storage_runs](const supervisor_actor& supervisor) {
-                   storage_options o;
-                   o.incarnation = p->incarnation;
-                   o.supervisor = supervisor;
-                   o.started = [alive = p->alive] { alive->watch_this_thread("the storage actor"); };
-                   o.cluster = p->cluster;
-                   o.values = p->data.values;
-                   o.readers = std::move(p->readers);
-                   o.memory = p->memory;
-                   o.side_worker = p->storage_worker;
-                   p->workers.storage = spawn(p, "storage", storage_runs, storage_behavior, p->data.state, o);
-                   return caf::actor_cast<caf::actor>(p->workers.storage);
-                 }});
+  out.push_back(
+      {"storage", [p, storage_runs](const supervisor_actor& supervisor) {
+         storage_options o;
+         o.incarnation = p->incarnation;
+         o.supervisor = supervisor;
+         o.started = [alive = p->alive] { alive->watch_this_thread("the storage actor"); };
+         o.cluster = p->cluster;
+         o.values = p->data.values;
+         o.readers = std::move(p->readers);
+         o.memory = p->memory;
+         o.side_worker = p->storage_worker;
+         const auto light = p->data.values ? light_messages{} : light_for_storage();
+         p->workers.storage = spawn(p, "storage", {storage_runs, light}, storage_behavior, p->data.state, o);
+         return caf::actor_cast<caf::actor>(p->workers.storage);
+       }});
   out.push_back({"log_reader", [p](const supervisor_actor& supervisor) {
                    storage::wal_options defaults;
                    auto reader = std::make_shared<storage::log_reader>(real_file_system(), p->data.log->map(),
@@ -136,8 +147,8 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
          start.snapshot_is_sparse = p->data.newest_snapshot && p->data.newest_snapshot->is_sparse;
          start.replica = p->data.replica;
          p->data.state.reset(); // the storage actor owns the state now
-         p->raft = spawn(p, "raft", runs::on_loop, raft_behavior, options_of_raft(*p), p->workers,
-                         std::move(start));
+         p->raft = spawn(p, "raft", {runs::on_loop, light_for_raft()}, raft_behavior, options_of_raft(*p),
+                         p->workers, std::move(start));
          return caf::actor_cast<caf::actor>(p->raft);
        }});
   out.push_back({"peer_identity", [p](const supervisor_actor& supervisor) {
@@ -263,8 +274,8 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
     o.seed = p->random() & 0xffff'ffff;
     o.report = [m = p->searches](const search_status& s, const search::engine::sizes& z) { m->show(s, z); };
     o.observe = [m = p->searches](search_mode mode, double seconds) { m->observe(mode, seconds); };
-    p->indexer = spawn(p, "indexer", runs::apart, indexer_behavior, o, p->workers.storage,
-                       p->models.front().queries, raft());
+    p->indexer = spawn(p, "indexer", {runs::apart, p->data.values ? light_messages{} : light_for_indexer()},
+                       indexer_behavior, o, p->workers.storage, p->models.front().queries, raft());
     announce_search(p);
     return caf::actor_cast<caf::actor>(p->indexer);
   };
@@ -322,8 +333,9 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
   out.push_back({"ticker", [p](const supervisor_actor& supervisor) {
                    p->ticker = p->system->spawn(ticker_behavior, tick_receivers(*p));
                    auto send_tick = [ticker = p->ticker] { caf::anon_send(ticker, tick{steady_now_ms()}); };
-                   if (auto set = net::actor_loop::of(*p->system).repeat(p->config->raft.tick, send_tick);
-                       !set)
+                   auto& loop = net::actor_loop::of(*p->system);
+                   loop.post([alive = p->alive] { alive->watch_this_thread("the actor loop"); });
+                   if (auto set = loop.repeat(p->config->raft.tick, send_tick); !set)
                      caf::anon_send(supervisor, fatal_failure{exit_code::refused, set.error().detail});
                    return p->ticker;
                  }});

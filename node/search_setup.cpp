@@ -27,6 +27,9 @@ namespace {
 constexpr int indexer_niceness = 5;
 constexpr int background_niceness = 9; // leaves it a tenth of a core
 
+/// Beyond this, handing a search to a worker and back adds little to its time.
+constexpr std::int64_t light_search_work = 250'000;
+
 /// On Linux setpriority() with a thread id changes a single thread.
 std::function<void()> niceness(int nice) {
   return [nice] {
@@ -256,6 +259,7 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.graph.share_work = share_work;
   i.graph.threads = std::min<std::size_t>(i.threads, 8); // more would only wait for the one that links
   i.own_threads = true;
+  if (!config.storage.values_on_disk) i.turns.light = light_search_work;
   i.on_thread = niceness(indexer_niceness);
   i.now_ms = steady_now_ms;
   i.unix_ms = unix_now_ms;

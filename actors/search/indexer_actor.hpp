@@ -1,8 +1,9 @@
 #pragma once
 
 // The indexer: a search engine that follows this node's key space. It fetches the changes after the log index
-// that it has reached, and indexes them in bounded steps, each collection at its own pace. Searches run in
-// workers that it starts, an index worker makes the long changes, and a saver writes the index to disk.
+// that it has reached, and indexes them in bounded steps, each collection at its own pace. All but light
+// searches run in workers that it starts, an index worker makes the long changes, and a saver writes the
+// index to disk.
 
 #include "actors/messages/embedder_messages.hpp"
 #include "actors/messages/indexer_messages.hpp"
@@ -27,6 +28,9 @@ struct reader_turns {
   std::int64_t first = 2'000'000; ///< enough for most searches
   std::int64_t further = 2'000'000;
   std::int64_t saver = 4'000'000;
+  /// A search with less than this work is light, and the indexer may run it without a worker. That must not
+  /// block, so it is 0 if values are on disk.
+  std::int64_t light = 0;
 };
 
 struct indexer_options {

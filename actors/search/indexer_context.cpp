@@ -7,7 +7,7 @@ namespace troupe {
 namespace {
 
 std::shared_ptr<const indexer_options> completed(indexer_options options) {
-  if (!options.own_threads) options.turns = {INT64_MAX, INT64_MAX, INT64_MAX};
+  if (!options.own_threads) options.turns = {INT64_MAX, INT64_MAX, INT64_MAX, options.turns.light};
   return std::make_shared<const indexer_options>(std::move(options));
 }
 

@@ -23,6 +23,7 @@ public:
 
   indexer_pointer self() const { return self_; }
   const indexer_options& options() const { return *options_; }
+  const std::shared_ptr<const indexer_options>& shared_options() const { return options_; }
   /// Call run_gate() after its events.
   index_gate& gate() { return gate_; }
   /// Runs the actions that the gate has. Within one of them it does nothing, because the outer call goes on.
@@ -31,7 +32,7 @@ public:
   granted_keys::shared_ranges readable_by(const storage::access_rights& rights) {
     return grants_.of(rights.read);
   }
-  /// Starts a search worker or the saver, linked to the indexer, and returns its handle.
+  /// Starts the saver, linked to the indexer, and returns its handle.
   template <class Behavior>
   auto spawn(Behavior behavior) const {
     return spawn_for_indexer(self_, *options_, behavior, options_, indexer_actor{self_});

@@ -62,9 +62,12 @@ void search_dispatcher::run_ready() {
       // A node that compares its index with a snapshot is not ready, just as one that builds it.
       return s.is_probe && follower_.follows_snapshot() ? context_.progress : freshness_.progress_for(s);
     };
-  for (auto& s :
-       pending_.ready(context_.backlog.fetched(), context_.index().table(), follower_.access(), own_progress))
+  auto ready =
+      pending_.ready(context_.backlog.fetched(), context_.index().table(), follower_.access(), own_progress);
+  const bool had_several = std::exchange(has_several_, has_several_ || ready.size() > 1);
+  for (auto& s : ready)
     run(std::move(s));
+  has_several_ = had_several;
 }
 
 void search_dispatcher::on_tick() {
@@ -241,7 +244,8 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
     context_.gate().end(reader);
     context_.run_gate();
   };
-  workers_.run(std::move(job), std::move(then));
+  const bool is_alone = !has_several_ && context_.gate().waiting() == 0 && context_.self()->mailbox().empty();
+  workers_.run(std::move(job), is_alone, std::move(then));
   return true;
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 
 // Takes each search through its steps: it waits until the index is fresh enough, has its query embedded,
-// waits at the gate, and goes to a worker. Permissions and the model are checked again when the gate lets it
-// in.
+// waits at the gate, and goes to search_workers. Permissions and the model are checked again when the gate
+// lets it in.
 
 #include "actors/search/index_follower.hpp"
 #include "actors/search/query_embedding.hpp"
@@ -66,9 +66,9 @@ private:
   /// Queues the request at the gate, or refuses it as overloaded if the gate is full. With `mistyped_of`, the
   /// worker only finds the mistyped words of that query; see search_job.
   void queue(const search_ptr& s, std::optional<std::size_t> mistyped_of = {});
-  /// Checks a request that the gate has let in, completes its job and hands that to a worker. Returns false,
-  /// without a worker, if the request was answered or waits for the index again. A job that is refused a turn
-  /// begins again as a slow one, unless its deadline has passed.
+  /// Checks a request that the gate has let in, completes its job and hands that to `workers_`. Returns
+  /// false, without a worker, if the request was answered or waits for the index again. A job that is refused
+  /// a turn begins again as a slow one, unless its deadline has passed.
   bool begin(const search_ptr& s, search_job job);
   /// Checks that the index is ready and the caller may list collections, and notes in the job whether the
   /// caller sees all of them. Returns false if it has answered the request instead.
@@ -101,6 +101,7 @@ private:
   pending_searches pending_;
   kept_results kept_;
   std::int64_t own_tick_due_ms_ = 0;
+  bool has_several_ = false; ///< run_ready() lets several searches go on, which workers can run side by side
 };
 
 } // namespace troupe

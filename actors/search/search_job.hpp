@@ -48,14 +48,15 @@ struct search_job {
   collection_table collections = {};
 };
 
-/// The worker's answer to the indexer. The worker sends a result to the client's sink itself, unless it is a
-/// page of a paged search, even the last, or a listing.
+/// How a job has ended.
 struct search_job_end {
-  bool gave_up = false;                             ///< the job was refused a turn, and nothing was sent
+  bool gave_up = false;                             ///< the job was refused a turn, and has no result
   std::optional<search_result> page = {};           ///< of a paged search; the indexer adds the cursor
   std::vector<search_hit> all_hits = {};            ///< after a first page, to be kept
   std::vector<search::mistyped_word> mistyped = {}; ///< if the job had `mistyped_of`
   std::optional<collection_listing> listing = {};
+  answer_batch for_caller = {}; ///< any other result; a worker sends it itself
+  bool is_light = false;        ///< by reader_turns::light
 };
 
 /// Runs the searches of a job, and returns the result of the first with the others in `further`. If one

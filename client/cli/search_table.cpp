@@ -69,6 +69,16 @@ std::string explanation_of(const search_explanation& why) {
   return out;
 }
 
+std::string plan_line(const std::vector<plan_step>& plan) {
+  std::string out;
+  for (const auto& one : plan) {
+    out.append(out.empty() ? "plan: " : ", then ").append(name_of(one.by));
+    if (!one.field.empty()) out += " of " + without_controls(one.field);
+    out += " (" + std::to_string(one.matches) + ")";
+  }
+  return out.empty() ? out : out + '\n';
+}
+
 std::string passage_line(const search_passage& one) {
   auto out = "passage " + std::to_string(one.number) + " (" + number(one.score) + ")";
   if (!one.field.empty()) out += " " + without_controls(one.field) + ":";
@@ -137,7 +147,7 @@ std::string search_table(const search_result& found, bool bold, net::vector_form
       out.append(&word == &one.meant.front() ? " " : ", ").append(without_controls(word));
     out += '\n';
   }
-  out += facets_of(found);
+  out += facets_of(found) + plan_line(found.plan);
   char took[64];
   std::snprintf(took, sizeof took, "%.1f", static_cast<double>(found.took_us) / 1000);
   out += std::to_string(found.hits.size()) + (found.counts_cut ? " of at least " : " of ") +

@@ -84,6 +84,12 @@ void add_search_result(json_writer& out, const search_view& view, const search_r
   if (!result.corrections.empty())
     out.objects("corrections", result.corrections,
                 [&](auto& one) { out.add("word", one.word).add("meant", one.meant); });
+  if (!result.plan.empty())
+    out.objects("plan", result.plan, [&](const plan_step& one) {
+      out.add("by", name_of(one.by));
+      if (!one.field.empty()) out.add("field", one.field);
+      out.add("matches", one.matches);
+    });
   if (!result.warnings.empty()) out.add("warnings", result.warnings);
   if (view.paged || view.continued || !result.cursor.empty()) out.add("cursor", or_null(result.cursor));
 }

@@ -177,8 +177,9 @@ inline constexpr auto scalars = std::to_array<parameter>({
     {.name = "explain",
      .reader = {kind::boolean, set_flag<&r::explain>},
      .schema = R"({"type": "boolean", "default": false})",
-     .meaning = "Each hit shows the [parts of its score](../internals/ranking.md).",
-     .option = {"show the parts of each score"}},
+     .meaning = "Each hit shows the [parts of its score](../internals/ranking.md), and the answer the "
+                "[plan](#plans) of the filter.",
+     .option = {"show the parts of each score, and the plan of the filter"}},
     {.name = "values",
      .reader = {kind::boolean, set_flag<&r::values>},
      .schema = R"({"type": "boolean", "default": true})",

@@ -1,7 +1,8 @@
 #include "net/frontend/event_loop.hpp"
 
+#include "messages/lent_thread.hpp"
+
 #include <caf/actor_companion.hpp>
-#include <caf/scoped_execution_unit.hpp>
 #include <caf/send.hpp>
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -41,6 +42,7 @@ public:
     unit_.emplace(&system);
     auto handle = system.spawn<caf::actor_companion>();
     companion_ = static_cast<caf::actor_companion*>(caf::actor_cast<caf::abstract_actor*>(handle));
+    companion_->context(&*unit_);
     self_ = handle;
     sink_ = caf::actor_cast<answer_sink_actor>(handle);
     companion_->become([this](answer_batch& batch) {
@@ -67,6 +69,7 @@ public:
     self_ = nullptr;
     sink_ = nullptr;
     inbox_.clear();
+    will_drain_ = false;
   }
 
   clock::time_point now() const override { return clock::now(); }
@@ -142,13 +145,13 @@ private:
 
   /// Called by any thread that sends to the actor.
   void enqueue(caf::mailbox_element_ptr message) {
-    bool first = false;
+    bool will_drain = false;
     {
       const std::lock_guard lock{inbox_mutex_};
-      first = inbox_.empty();
+      will_drain = std::exchange(will_drain_, true);
       inbox_.push_back(std::move(message));
     }
-    if (first) asio::post(context_, [this] { drain_inbox(); });
+    if (!will_drain) asio::post(context_, [this] { drain_inbox(); });
   }
 
   void drain_inbox() {
@@ -156,6 +159,7 @@ private:
     {
       const std::lock_guard lock{inbox_mutex_};
       inbox_.swap(working_);
+      will_drain_ = false;
     }
     for (auto& message : working_) {
       if (ended_) break;
@@ -173,6 +177,13 @@ private:
     last_batch_size_ = batch_.requests.size();
     companion_->send(handler_, std::exchange(batch_, {}), sink_);
     front_.keep_sweeping();
+    if (!unit_->has_turns()) return;
+    {
+      const std::lock_guard lock{inbox_mutex_};
+      will_drain_ = true;
+    }
+    unit_->take_turns();
+    drain_inbox();
   }
 
   /// Ends the actor and notifies its monitors. (CAF 0.17.6 declares actor_companion::disconnect, but does not
@@ -198,13 +209,14 @@ private:
   frontend front_;
 
   request_handler_actor handler_;
-  std::optional<caf::scoped_execution_unit> unit_;
+  std::optional<lent_thread> unit_;
   caf::actor self_; ///< keeps companion_ alive
   caf::actor_companion* companion_ = nullptr;
   answer_sink_actor sink_;
   std::mutex inbox_mutex_;
   /// Holds only answers and exit messages, so it is bounded by the requests in flight.
   std::vector<caf::mailbox_element_ptr> inbox_;
+  bool will_drain_ = false; ///< drain_inbox() is about to be called; guarded like `inbox_`
   std::vector<caf::mailbox_element_ptr> working_;
 
   request_batch batch_;

@@ -2,7 +2,8 @@
 
 // The actor that serves clients over all protocols. It has a thread of its own, on which Asio runs the
 // sockets. It sends the requests of one turn of the loop as one request_batch, and receives the answers in
-// batches. Includes CAF: it is for the composition of the node, and protocols include frontend.hpp.
+// batches. It lends its thread to the actors that a light request passes. Includes CAF: it is for the
+// composition of the node, and protocols include frontend.hpp.
 
 #include "messages/requests.hpp"
 #include "net/frontend/frontend.hpp"

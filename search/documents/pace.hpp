@@ -48,6 +48,7 @@ public:
 protected:
   /// Returns whether a cache_fill is alive.
   bool fills_cache() const { return fills_cache_; }
+  std::int64_t left() const { return left_; }
   /// Sets the work that may be spent before the next used_up().
   void allow(std::int64_t work) { left_ = work; }
   /// Is called on the thread of the search when the allowance is exceeded, and again by each spend() until

@@ -64,6 +64,7 @@ std::vector<search_snippet> highlights_of(const search_context& c, const documen
   const bool has_marks = words != nullptr && !marked.empty();
   if (has_marks && (passages.size() == 1 || (c.wants_text() && shows_all_words(c, marked.front(), *words))))
     return marked;
+  c.pacing.spend(10 * d.value.size());
   const auto text = embeddable_text(d, c.index.settings.embedded, c.index.settings.html);
   auto found = passage_snippet(text, passages[nearest->passage]);
   if (!found) return marked;

@@ -192,25 +192,48 @@ void apply_rules(const search_context& c, const std::optional<query_node>& query
     }
 }
 
+/// The plan depends on all values, so it would tell of those that the caller may not read.
+bool shows_plan(const search_context& c) {
+  return c.request.explain && !c.readable;
+}
+
+/// Selects the documents with these keys. If they are a large part of all, listing them would be most of the
+/// work of each narrow search, so a view of them is kept.
+void select_keys(const search_context& c, const key_ranges& keys, planned_filter& out) {
+  const auto& docs = c.index.docs;
+  if (!c.index.text || !c.caches->views.has(keys)) {
+    out.within = std::make_shared<const doc_set>(docs.with_keys(keys, c.pacing));
+    if (!c.index.text || out.within->size() < std::max(c.index.settings.ordered_facts_min, docs.size() / 64))
+      return;
+  }
+  const auto& view = c.caches->views.of(keys, docs, c.inverted(), c.pacing, c.caches->postings);
+  const std::shared_ptr<void> no_owner;
+  out.within = {no_owner, view.visible_documents()};
+  out.unfiltered = {no_owner, view.visible()};
+}
+
 /// Selects by keys alone, which needs no text index.
 planned_filter plan_keys(const search_context& c) {
   planned_filter out;
   const auto& prefix = c.request.prefix;
   if (c.request.like) out.liked = c.index.docs.find(*c.request.like);
   if (c.request.keys) {
-    out.within.emplace();
+    doc_set named;
     for (const auto& key : *c.request.keys) {
       c.pacing.spend(100);
       if (!key.starts_with(prefix) || (c.readable && !c.readable->contains(key))) continue;
-      if (const auto d = c.index.docs.find(key)) out.within->insert(*d);
+      if (const auto d = c.index.docs.find(key)) named.insert(*d);
     }
-  } else if (c.readable && !c.index.text) {
-    out.within = c.index.docs.with_keys(c.readable->with_prefix(prefix), c.pacing);
-  } else if (!prefix.empty()) {
-    out.within = c.index.docs.with_keys(key_ranges{{prefix}}, c.pacing);
-    if (c.readable) out.within->intersect(*c.view()->visible_documents());
+    out.within = std::make_shared<const doc_set>(std::move(named));
+  } else if (!prefix.empty() || (c.readable && !c.index.text)) {
+    select_keys(c, c.readable ? c.readable->with_prefix(prefix) : key_ranges{{prefix}}, out);
   }
-  if (out.within && c.index.text) out.unfiltered = slots_of(*out.within, c.slots(), c.pacing);
+  if (!out.within) return out;
+  if (c.index.text && !out.unfiltered)
+    out.unfiltered = std::make_shared<const slot_set>(slots_of(*out.within, c.slots(), c.pacing));
+  if (shows_plan(c))
+    out.steps.push_back(
+        {c.request.keys ? plan_step::way::keys : plan_step::way::prefix, {}, out.within->size()});
   return out;
 }
 
@@ -232,8 +255,10 @@ or_refusal<planned_filter> plan_filter(const search_context& c, const planned_qu
     std::optional<slot_set> with_words;
     if (query.tree && filters_only_matches(c) && has_few_matches(c.inverted(), *query.tree))
       with_words = c.index.text->slots_matching(c.matching_in_fields(*query.tree, out.passing()));
-    out.filtered =
-        c.index.text->slots_matching(c.matching(*out.tree, with_words ? &*with_words : out.passing()));
+    auto ask = c.matching(*out.tree, with_words ? &*with_words : out.passing());
+    if (shows_plan(c)) ask.steps = &out.steps;
+    if (ask.steps && with_words) out.steps.push_back({plan_step::way::words, {}, with_words->count()});
+    out.filtered = c.index.text->slots_matching(ask);
     shorten_lists(*out.tree, query_nodes_max);
   }
   if (out.liked && (c.wants_text() || !c.index.rules.empty()))

@@ -81,6 +81,8 @@ search_result present(std::span<const search_plan> plans, ranked_result ranked, 
     fill_hit(r, scale, out.hits.emplace_back(), highlight_bytes);
   for (const auto& p : plans) {
     if (p.request.explain) explain_hits(p, page, out.hits);
+    for (const auto& step : p.filter.steps)
+      if (out.plan.size() < plan_steps_max) out.plan.push_back(step);
     for (auto& warning : collection_warnings(p, out.total == 0))
       if (plans.size() == 1 || out.warnings.size() < merged_warnings_max)
         out.warnings.push_back(std::move(warning));

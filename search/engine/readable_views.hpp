@@ -1,7 +1,8 @@
 #pragma once
 
-// The views of the text index for callers who may read only some keys. Making one takes time for each
-// readable document, so the recently used ones are kept, and follow the index when they are used again.
+// The views of the text index for callers who may read only some keys, and for broad prefixes. Making one
+// takes time for each readable document, so the recently used ones are kept, and follow the index when they
+// are used again.
 
 #include "command/key_ranges.hpp"
 #include "search/engine/corpus.hpp"
@@ -20,10 +21,11 @@ public:
   /// Further ones are kept while all together have at most this size. A view of few documents is small.
   static constexpr std::uint64_t bytes_max = 32 << 20;
 
-  /// The documents with these keys, as they are now. Valid until the next call, or a change of the index. The
-  /// other arguments must be the same in all calls.
+  /// The documents with these keys, as they are now. Valid until the index changes, or views_min - 1 others
+  /// have been asked for. The other arguments must be the same in all calls.
   const index_view& of(const key_ranges& keys, const corpus& docs, const inverted_index& index, pace pacing,
                        posting_caches& caches);
+  bool has(const key_ranges& keys) const { return by_keys_.contains(keys); }
   std::uint64_t memory_bytes() const { return bytes_ + (views_.empty() ? 0 : views_.front().grown_by()); }
 
 private:

@@ -109,7 +109,7 @@ void count_similar(const search_plan& p, nearest_values& near) {
 } // namespace
 
 const doc_set* allowed_documents(const search_plan& p) {
-  return p.readable && !p.filter.within ? p.view()->visible_documents() : or_null(p.filter.within);
+  return p.readable && !p.filter.within ? p.view()->visible_documents() : p.filter.within.get();
 }
 
 /// A walk costs in proportion to its depth, and the comparisons after it to the size divided by that depth.

@@ -8,8 +8,11 @@ workspace::caches& workspace::caches_of(const std::shared_ptr<const void>& owner
                                         const analyzer_settings& settings) {
   if (const auto known = caches_.find(owner); known != caches_.end()) return known->second;
   auto words = std::ranges::find_if(analyzers_, [&](const auto& one) { return one.first == settings; });
-  if (words == analyzers_.end())
+  if (words == analyzers_.end()) {
+    const work_meter::cache_fill filling{pacing_.meter};
+    pacing_.spend(1'000'000);
     words = analyzers_.emplace(words, settings, analyzer::make(settings).value());
+  }
   auto& made = caches_[owner];
   made.words = &words->second;
   return made;

@@ -22,9 +22,13 @@ bool index_view::catch_up(const std::function<bool(doc_id)>& is_visible) {
   auto& seen = *some_;
   if (table.renumberings() != seen.renumberings || table.end() - seen.end > documents()) return false;
   if (table.end() == seen.end && table.documents() == seen.documents) return true;
+  pacing_.spend(100 * std::size_t{table.end() - seen.end} + 3 * seen.slots.elements());
   auto gone = seen.slots;
-  seen.slots.keep_live(table);
-  gone.subtract(seen.slots);
+  auto live = seen.slots;
+  live.keep_live(table);
+  gone.subtract(live);
+  pacing_.spend(100 * gone.count()); // It may end the search, so nothing has changed yet.
+  seen.slots = std::move(live);
   gone.each([&](slot_t s) {
     seen.docs.erase(table.doc(s));
     remove(s);

@@ -58,6 +58,7 @@ struct text_request {
   doc_id in_key_order = 0;         ///< the documents below this one ascend with their keys
   /// Multiply the scores, which are 1 for a query without words. Null: there are none.
   const score_boosts* boosts = nullptr;
+  std::vector<plan_step>* steps = nullptr; ///< If set, it gets the steps of the conditions on fields.
 };
 
 struct similar_words {

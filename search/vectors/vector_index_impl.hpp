@@ -61,7 +61,7 @@ struct vector_index::impl {
   void add_hits(const vector_probe& query, const vector_graph::neighbour& found, std::size_t k,
                 const doc_set& among, std::vector<vector_hit>& hits) const;
   bool search_graph(const vector_probe& query, std::size_t k, search_effort effort, const doc_set& among,
-                    graph_walk& walk, std::vector<vector_hit>& hits) const;
+                    graph_walk& walk, pace pacing, std::vector<vector_hit>& hits) const;
 
   // vector_index_file.cpp
   void read_documents(block_reader& in, std::span<const doc_id> renamed, std::vector<doc_id>& ids);

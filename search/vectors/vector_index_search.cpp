@@ -124,7 +124,7 @@ void vector_index::impl::add_hits(const vector_probe& query, const vector_graph:
 /// Searches the graph and doubles ef until k documents are found. Returns false when comparing all of `among`
 /// exactly is cheaper.
 bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, search_effort effort,
-                                      const doc_set& among, graph_walk& walk,
+                                      const doc_set& among, graph_walk& walk, pace pacing,
                                       std::vector<vector_hit>& hits) const {
   // Estimate the number of candidate vectors from the average number of vectors per document; an estimate is
   // good enough to choose between graph and scan.
@@ -158,7 +158,10 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
   if (!effort.ef && !effort.estimates) wanted = std::max(wanted, k + k / 2);
   for (auto ef = std::max<std::size_t>(effort.ef.value_or(settings.ef), wanted);; ef *= 2) {
     // Expected number of comparisons until `ef` accepted vectors are found.
-    if (static_cast<double>(ef) * settings.m / share > candidates) return false;
+    const auto comparisons = static_cast<double>(ef) * settings.m / share;
+    if (comparisons > candidates) return false;
+    pacing.spend(static_cast<std::size_t>(comparisons) *
+                 (20 + floats / 4)); // before, since a walk cannot pause
     vector_graph::id_filter filter;
     if (!everyone) filter = {accepts, &context};
     std::set<doc_id> seen;
@@ -194,7 +197,7 @@ result<std::vector<vector_hit>> vector_index::search(std::span<const float> quer
   auto few = static_cast<double>(among.size()) * impl_->vectors_per_doc() <=
              static_cast<double>(impl_->settings.scan_below);
   graph_walk own;
-  if (few || !impl_->search_graph(probe, k, effort, among, walk ? *walk : own, hits))
+  if (few || !impl_->search_graph(probe, k, effort, among, walk ? *walk : own, pacing, hits))
     return impl_->scan(probe, k, among, pacing);
   if (auto& last = hits.back(); effort.estimates)
     last.score = std::max(last.score, compare(probe, last.doc, last.score).score);

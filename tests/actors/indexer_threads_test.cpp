@@ -164,6 +164,27 @@ TEST_F(indexer_threads, a_search_ends_at_its_deadline_between_two_turns) {
   expect_one_revision(entries);
 }
 
+TEST_F(indexer_threads, the_indexer_runs_a_search_itself_only_if_that_and_the_last_ones_are_light) {
+  options.turns = {.light = 100'000};
+  start();
+  const auto is_answered_by_indexer = [this](const std::string& word, std::uint64_t total) {
+    ask(words(word));
+    bool is_indexer = false;
+    self->receive([&](answer_batch& batch) {
+      is_indexer = self->current_sender() == caf::actor_cast<caf::strong_actor_ptr>(indexer);
+      EXPECT_EQ(std::get<search_result>(batch.answers.at(0).body).total, total);
+    });
+    return is_indexer;
+  };
+  EXPECT_FALSE(is_answered_by_indexer("1", 0));
+  // A worker answers before it reports to the indexer, so the next search may find it busy.
+  int tries = 0;
+  while (!is_answered_by_indexer("1", 0))
+    ASSERT_LT(++tries, 100'000);
+  EXPECT_FALSE(is_answered_by_indexer("common", values)); // Its highlights take long.
+  EXPECT_FALSE(is_answered_by_indexer("1", 0));
+}
+
 TEST_F(indexer_threads, workers_that_wait_for_a_turn_end_with_the_indexer) {
   start();
   ask(words("first"), 1'000);

@@ -302,6 +302,12 @@ inline search_result some_retrieved() {
   return found;
 }
 
+inline search_result some_planned() {
+  auto found = some_found();
+  found.plan = {{plan_step::way::prefix, "", 200}, {plan_step::way::test, "status", 41}};
+  return found;
+}
+
 inline std::vector<request> requests() {
   return {
       {1, 500, write_request{blob{"encoded"}, true}},

@@ -165,6 +165,7 @@ void make_retrieval_seeds(const seed_sink& keep) {
   const auto found = encode_answers({{1, samples::some_retrieved()}});
   keep("commands", "answer-retrieval", '\2' + found);
   keep("http_answer", "retrieval", '\x2a' + found);
+  keep("commands", "answer-plan", '\2' + encode_answers({{1, samples::some_planned()}}));
 }
 
 } // namespace

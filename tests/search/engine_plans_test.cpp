@@ -120,7 +120,7 @@ TEST_F(engine_plans, every_plan_finds_the_same_matches_while_values_change) {
     if (!query.empty() && below(2) == 0) ask.syntax = search_syntax::plain;
     ask.typos = false;
     const auto tenant = "t" + std::to_string(below(100)) + "/";
-    if (below(4) == 0) ask.prefix = tenant;
+    if (below(3) == 0) ask.prefix = tenant.substr(0, 1 + below(4));
     const key_ranges readable{{below(4) == 0 ? tenant : ""}};
     const auto with_words = scanned("", query);
     std::erase_if(expected, [&](const auto& key) {
@@ -143,6 +143,28 @@ TEST_F(engine_plans, a_sort_has_the_same_first_hits_with_and_without_an_ordered_
     ASSERT_EQ(keys_of(answer_of(planned_, ask)), keys_of(answer_of(scanning_, ask)))
         << ask.filter << " by " << ask.sort;
   }
+}
+
+TEST(plans, are_shown_with_explain_unless_the_caller_may_read_only_some_keys) {
+  using enum plan_step::way;
+  using plan = std::vector<plan_step>;
+  auto e = engine_that_orders_from(1'024);
+  for (int n = 0; n < 8'000; ++n)
+    put_json(e, "t" + std::to_string(n % 800) + "/" + std::to_string(n),
+             R"({"open":)" + std::to_string(n / 800 % 2) + R"(,"tenant":)" + std::to_string(n % 800) + "}",
+             n + 1);
+  auto ask = text_ask_of("*");
+  ask.filter = "tenant=7 open!=0";
+  EXPECT_EQ(answer_of(e, ask).plan, plan{});
+  ask.explain = true;
+  EXPECT_EQ(answer_of(e, ask).plan, (plan{{scan, "tenant", 10}, {test, "open", 5}}));
+  finish_background_work(e);
+  EXPECT_EQ(answer_of(e, ask).plan, (plan{{index, "tenant", 10}, {test, "open", 5}}));
+  ask.prefix = "t7/";
+  ask.filter = "open=1";
+  EXPECT_EQ(answer_of(e, ask).plan, (plan{{prefix, "", 10}, {test, "open", 5}}));
+  const key_ranges some{{"t7"}};
+  EXPECT_EQ(e.search(ask, &some).plan, plan{});
 }
 
 class counting_meter final : public work_meter {
@@ -179,6 +201,7 @@ TEST(narrow_queries, do_no_more_work_among_ten_times_as_many_values) {
              {"open=true", "pri*", &tenant}}) {
       auto ask = text_ask_of(query.empty() ? "*" : query);
       ask.filter = filter;
+      if (filter.ends_with("=7")) ask.prefix = "t";
       ask.sort = "at";
       ask.facets = {{"open"}};
       ask.distinct = "at";
@@ -186,6 +209,8 @@ TEST(narrow_queries, do_no_more_work_among_ten_times_as_many_values) {
       finish_background_work(e);
       counting_meter meter;
       workspace space{{&meter}};
+      e.search(ask, readable, &space);
+      meter.steps = 0;
       EXPECT_GT(e.search(ask, readable, &space).total, 0U) << filter;
       steps.push_back(meter.steps);
     }

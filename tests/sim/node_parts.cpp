@@ -265,6 +265,8 @@ void node::add_search(std::vector<child_spec>& out) {
                    auto o = plan_.indexer;
                    o.model = *plan_.model;
                    o.seed = generation_ * 100 + number_;
+                   // The other nodes hand all searches to workers.
+                   if (number_ % 2 == 1) o.turns.light = 50'000;
                    p->indexer = spawn(part::indexer, indexer_behavior, o, p->storage, p->queries, raft());
                    announce();
                    return caf::actor_cast<caf::actor>(p->indexer);

@@ -215,6 +215,8 @@ export interface SearchResult<T = unknown> {
   countsCut?: boolean;
   /** The model was unavailable, so only words were searched. */
   textFallback?: boolean;
+  /** With `explain`: the steps that answered the prefix and the filter. */
+  plan?: { by: "prefix" | "keys" | "words" | "scan" | "index" | "test"; field?: string; matches: number }[];
   /** By field, the most frequent values first. */
   facets: Record<string, FacetValue[]>;
   /** Of the fields in `facets` that have numbers, over all matches. */
@@ -248,7 +250,7 @@ interface WireRange {
   max: Int64;
 }
 
-export interface WireResult extends Partial<Pick<SearchResult, "facets" | "corrections" | "warnings">> {
+export interface WireResult extends Partial<Pick<SearchResult, "facets" | "corrections" | "warnings" | "plan">> {
   hits: WireHit[];
   total: number;
   counts_cut?: boolean;
@@ -347,6 +349,7 @@ export function searchResultOf<T>(shown: WireResult): SearchResult<T> {
     total: shown.total,
     countsCut: shown.counts_cut ?? false,
     ...(shown.text_fallback && { textFallback: true }),
+    ...(shown.plan && { plan: shown.plan }),
     facets: shown.facets ?? {},
     facetStats: Object.fromEntries(
       Object.entries(shown.facet_stats ?? {}).map(([field, range]) => [field, rangeOf(range)]),

@@ -57,6 +57,7 @@ describe("options of searches", LIMIT, () => {
   it("boosts, sorts alphabetically and searches facets", async () => {
     const [best] = (await search("repair", { boost: ["city=Zürich^3"], explain: true })).hits;
     assert.deepEqual([best.key, best.explanation.boosts], ["s/4", [{ boost: "city=Zürich^3", factor: 3 }]]);
+    assert.equal((await search("repair", { filter: "city=Zürich", explain: true })).plan.at(-1).field, "city");
     assert.deepEqual(keys(await search("", { sort: "city", collation: "sv" })), ["s/2", "s/1", "s/5", "s/4", "s/3"]);
     const { facets } = await search("", { facets: [{ field: "city", query: "mun" }] });
     assert.deepEqual(

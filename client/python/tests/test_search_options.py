@@ -66,6 +66,7 @@ def test_boosts_are_explained(db):
     best = db.search("repair", collection="s", boost=["city=Zürich^3"], explain=True).hits[0]
     assert (best.key, best.pinned) == ("s/4", False)
     assert best.explanation["boosts"] == [{"boost": "city=Zürich^3", "factor": 3}]
+    assert [step["field"] for step in db.search(collection="s", filter="city=Zürich", explain=True).plan] == ["city"]
 
 
 def test_sorting_follows_the_collation(db):

@@ -117,6 +117,7 @@ class SearchResult:
     facet_stats: Dict[str, FacetRange] = field(default_factory=dict)  #: by field, for the facets that have numbers
     counts_cut: bool = False  #: more values are similar enough than ``total`` and the facets count
     text_fallback: bool = False  #: the model was unavailable, so only words were searched
+    plan: Tuple[Dict[str, Any], ...] = ()  #: the steps that answered the prefix and the filter, with ``explain``
 
     def __iter__(self) -> Iterator[Hit]:
         return iter(self.hits)
@@ -203,6 +204,7 @@ def result_of(parsed: Dict[str, Any]) -> SearchResult:
             },
             counts_cut=bool(parsed.get("counts_cut", False)),
             text_fallback=bool(parsed.get("text_fallback", False)),
+            plan=tuple(parsed.get("plan", ())),
             cursor=parsed.get("cursor"),
             corrections=tuple(Correction(one["word"], tuple(one["meant"])) for one in parsed.get("corrections", ())),
             warnings=tuple(str(one) for one in parsed.get("warnings", ())),

@@ -23,6 +23,11 @@ fact_filter::nodes children_of(const query_node& n) {
   return all;
 }
 
+plan_step::way shown_as(fact_filter::way way) {
+  using enum plan_step::way;
+  return way == fact_filter::way::lookup ? index : way == fact_filter::way::test ? test : scan;
+}
+
 bool is_bound(const query_node& n) {
   return !n.negated && n.children.empty() && n.op != sign::equal && n.op != sign::not_equal;
 }
@@ -100,7 +105,11 @@ filter_plan::step filter_plan::condition(field_number f, kind what, fact_filter:
 
 filter_plan::step filter_plan::condition(kind what, fact_filter::nodes parts) const {
   const auto f = index_.fields().find(parts.back()->field);
-  return f ? condition(*f, what, std::move(parts)) : step{};
+  if (!f) return {};
+  const auto& name = parts.back()->field;
+  auto out = condition(*f, what, std::move(parts));
+  out.field = &name;
+  return out;
 }
 
 filter_plan::step filter_plan::step_for(const query_node& n) const {
@@ -138,14 +147,28 @@ filter_plan::step filter_plan::step_for_all(std::span<const query_node* const> a
   return out;
 }
 
-slot_set filter_plan::matches(const slot_set* among) const {
+void filter_plan::note(plan_step::way by, const std::string* field, const slot_set& found) const {
+  if (taken_ == nullptr || field == nullptr || taken_->size() >= plan_steps_max) return;
+  auto live = found;
+  live.keep_live(index_.slots());
+  pacing_.spend(3 * live.elements());
+  taken_->push_back({by, *field, live.count()});
+}
+
+slot_set filter_plan::matches(const slot_set* among, std::vector<plan_step>* taken) {
+  taken_ = taken;
   auto found = matches(root_, among);
   found.keep_live(index_.slots());
   return found;
 }
 
 slot_set filter_plan::matches(const step& one, const slot_set* among) const {
-  if (one.filter) return one.filter->matches(cheapest_way(*one.filter, among), among, requests_);
+  if (one.filter) {
+    const auto way = cheapest_way(*one.filter, among);
+    auto found = one.filter->matches(way, among, requests_);
+    note(shown_as(way), one.field, found);
+    return found;
+  }
   if (one.needs_all) return matches_of_all(one, among);
   slot_set found(index_.slots().end());
   const auto add = [&](const step& child) {
@@ -160,6 +183,7 @@ slot_set filter_plan::matches(const step& one, const slot_set* among) const {
       add(condition(f, kind::exists, {}));
   });
   if (among != nullptr) found.intersect(*among);
+  note(plan_step::way::scan, one.present, found);
   return found;
 }
 

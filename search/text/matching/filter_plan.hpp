@@ -4,6 +4,7 @@
 // matches, and tests the others on those alone. Each one takes the way that costs least
 // (columns/fact_filter.hpp), and no choice changes the result.
 
+#include "command/search.hpp"
 #include "search/text/columns/fact_filter.hpp"
 #include "search/text/index_view.hpp"
 
@@ -23,13 +24,15 @@ public:
   /// Plans one node, and ignores whether it is negated.
   filter_plan(const index_view& view, const query_node& one);
 
-  /// Returns the live slots that match, and that are in `among` unless it is null.
-  slot_set matches(const slot_set* among) const;
+  /// Returns the live slots that match, and that are in `among` unless it is null. Adds what it has done to
+  /// `taken`, unless that is null.
+  slot_set matches(const slot_set* among, std::vector<plan_step>* taken = nullptr);
 
 private:
   struct step {
     std::optional<fact_filter> filter = {}; ///< none: it joins its children
     const std::string* present = nullptr;   ///< of has_field: the path, in place of children
+    const std::string* field = nullptr;     ///< of `filter`, unless it is a part of has_field
     bool needs_all = false;                 ///< of its children; otherwise any of them will do
     bool negated = false;
     std::vector<step> children = {};
@@ -43,11 +46,13 @@ private:
   step condition(fact_filter::kind what, fact_filter::nodes parts) const;
   slot_set matches(const step& one, const slot_set* among) const;
   slot_set matches_of_all(const step& all, const slot_set* among) const;
+  void note(plan_step::way by, const std::string* field, const slot_set& found) const;
 
   const inverted_index& index_;
   pace pacing_;
   order_requests* requests_;
   step root_;
+  std::vector<plan_step>* taken_ = nullptr;
 };
 
 /// Returns the cheapest way for a condition that is needed only among these slots, or among all if that is

@@ -89,8 +89,8 @@ private:
         (child.negated ? unwanted : wanted).push_back(node(child));
     if (!conditions.empty()) {
       auto found = has_few_matches(index_, n) ? matches_of_rarest(wanted) : std::nullopt;
-      const filter_plan all{view_, conditions};
-      wanted.push_back(set_matches(all.matches(found ? &*found : candidates())));
+      filter_plan all{view_, conditions};
+      wanted.push_back(set_matches(all.matches(found ? &*found : candidates(), ask_.steps)));
     }
     if (wanted.empty()) wanted.push_back(set_matches(everything()));
     return make_conjunction(std::move(wanted), std::move(unwanted), {});
@@ -333,7 +333,9 @@ private:
   /// Returns slots beyond which no match is needed, because plan() leaves those out. Null: all are.
   const slot_set* candidates() const { return ask_.among != nullptr ? ask_.among : view_.visible(); }
   /// Precondition: has_only_facts(n).
-  slot_set facts(const query_node& n) const { return filter_plan{view_, n}.matches(candidates()); }
+  slot_set facts(const query_node& n) const {
+    return filter_plan{view_, n}.matches(candidates(), ask_.steps);
+  }
   slot_set everything() const {
     auto all = candidates() != nullptr ? *candidates() : slot_set::live_in(index_.slots());
     view_.pacing().spend(all.elements());

@@ -7,6 +7,9 @@ namespace troupe::search {
 
 namespace {
 
+/// After so many unwanted texts in a row, it is faster to search for the next wanted one.
+constexpr std::size_t passed_max = 64;
+
 /// Whether the newer texts are to be merged with so many older ones, all of which that moves.
 bool are_many_beside(std::size_t newer, std::size_t older) {
   return newer > 256 + older / 16;
@@ -54,8 +57,17 @@ std::optional<slot_t> short_texts::live_slot(const slot_table& slots, text t) co
   return found->to;
 }
 
+short_texts::text short_texts::next_among(const slot_table& slots, text t, const number_set& among) const {
+  const auto s = slots.from_stored(static_cast<slot_t>(t));
+  const bool numbers_wrap = slots.to_stored(slots.end()) < slots.to_stored(0);
+  if (numbers_wrap || s >= slots.end() || (!moves_.empty() && s < moves_.back().from)) return t;
+  const auto next = among.next(s + 1);
+  return t >> 32 << 32 | (next == number_set::none ? UINT32_MAX : slots.to_stored(next));
+}
+
 void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> hashes,
-                       const std::function<bool(std::size_t, slot_t)>& use, pace pacing) const {
+                       const std::function<bool(std::size_t, slot_t)>& use, pace pacing,
+                       const number_set* among) const {
   if (hashes.empty()) return;
   const auto goes_on = [&](std::size_t i, text t) {
     pacing.spend(20);
@@ -69,11 +81,18 @@ void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> h
   for (std::size_t i = 0; i < hashes.size(); ++i) {
     pacing.spend(300);
     maybe[hashes[i] % maybe.size()] = true;
-    sorted_.each_from(text{hashes[i]} << 32, [&](text t) {
-      if (t >> 32 != hashes[i]) return false;
-      ended[i] = !goes_on(i, t);
-      return !ended[i];
-    });
+    text wanted = text{hashes[i]} << 32;
+    for (std::size_t passed = passed_max; passed == passed_max;) {
+      passed = 0;
+      sorted_.each_from(wanted, [&](text t) {
+        if (t >> 32 != hashes[i]) return false;
+        if (t < wanted) return ++passed < passed_max;
+        passed = 0;
+        if (among != nullptr) wanted = next_among(slots, t, *among);
+        ended[i] = !goes_on(i, t);
+        return !ended[i];
+      });
+    }
     next = std::lower_bound(next, in_order.end(), text{hashes[i]} << 32);
     for (; next != in_order.end() && *next >> 32 == hashes[i] && !ended[i]; ++next)
       ended[i] = !goes_on(i, *next);

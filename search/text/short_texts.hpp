@@ -5,6 +5,7 @@
 
 #include "base/ascii.hpp"
 #include "base/fingerprint.hpp"
+#include "search/documents/number_set.hpp"
 #include "search/documents/pace.hpp"
 #include "search/text/ascending_numbers.hpp"
 #include "search/text/slot_table.hpp"
@@ -53,9 +54,11 @@ public:
   /// `hash`: that of hash_of_text(), or for a JSON number the lower half of what add_term() has returned.
   void add(const slot_table& slots, std::uint32_t hash, slot_t s);
   /// Calls use(i, slot) once for each live slot with a text of hashes[i], until it returns false for that i.
-  /// The hashes ascend, and are different.
+  /// The hashes ascend, and are different. With `among`, it leaves out most of the other slots, and takes
+  /// little time for them.
   void find(const slot_table& slots, std::span<const std::uint32_t> hashes,
-            const std::function<bool(std::size_t, slot_t)>& use, pace pacing = {}) const;
+            const std::function<bool(std::size_t, slot_t)>& use, pace pacing = {},
+            const number_set* among = nullptr) const;
   /// The texts of slot `from` now belong to `to`. Between two calls of reclaim(), `from` ascends, and no
   /// document moves twice.
   void moved(slot_t from, slot_t to) { moves_.push_back({from, to}); }
@@ -80,6 +83,8 @@ private:
   };
   /// Where the document of a text is now; none: it was deleted.
   std::optional<slot_t> live_slot(const slot_table& slots, text t) const;
+  /// Returns the least text after `t` that has the same hash and may belong to one of these slots.
+  text next_among(const slot_table& slots, text t, const number_set& among) const;
 
   ascending_numbers sorted_;
   std::vector<text> recent_;      ///< few compared to sorted_

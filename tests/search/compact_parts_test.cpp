@@ -227,6 +227,29 @@ TEST(short_texts, texts_are_found_by_hash_both_right_after_insertion_and_later) 
   }
 }
 
+TEST(short_texts, a_search_among_few_slots_finds_them_and_passes_the_others) {
+  slot_table slots;
+  short_texts texts;
+  const doc_id documents = 20'000;
+  for (doc_id d = 0; d < documents; ++d)
+    texts.add(slots, d % 2 == 0 ? 7 : UINT32_MAX, slots.add(d, 1, {}));
+  texts.reclaim(slots);
+  const std::set<slot_t> wanted{0, 1, 2, 130, 131, 9'000, 9'001, 9'003, 15'000};
+  number_set among{documents};
+  for (const auto s : wanted)
+    among.insert(s);
+  std::multiset<slot_t> found;
+  std::size_t offered = 0;
+  const auto note = [&](std::size_t, slot_t s) {
+    ++offered;
+    if (among.contains(s)) found.insert(s);
+    return true;
+  };
+  texts.find(slots, std::array<std::uint32_t, 2>{7, UINT32_MAX}, note, {}, &among);
+  EXPECT_TRUE(std::ranges::equal(found, wanted));
+  EXPECT_LE(offered, 2 * wanted.size() + 2);
+}
+
 TEST(short_texts, texts_are_still_found_after_their_documents_move_to_other_slots) {
   inverted_index index;
   const auto put = [&](doc_id d, std::string_view word) {
@@ -245,11 +268,16 @@ TEST(short_texts, texts_are_still_found_after_their_documents_move_to_other_slot
     put(0, "busy");
     if (!index.reclaim_some(8)) continue;
     std::multiset<doc_id> found;
-    index.whole_texts().find(index.slots(), hash, [&](std::size_t, slot_t s) {
+    const auto note = [&](std::size_t, slot_t s) {
       found.insert(index.slots().doc(s));
       return true;
-    });
-    ASSERT_EQ(found, resting);
+    };
+    index.whole_texts().find(index.slots(), hash, note);
+    ASSERT_EQ(std::exchange(found, {}), resting);
+    number_set last{index.slots().end()};
+    last.insert(*index.slots().slot_of(20));
+    index.whole_texts().find(index.slots(), hash, note, {}, &last);
+    ASSERT_EQ(found.count(20), 1U);
     ASSERT_EQ(index.whole_texts().live_texts(index.slots()).size(), resting.size() + 1);
   }
   EXPECT_NE(index.slots().to_stored(*index.slots().slot_of(1)), first);

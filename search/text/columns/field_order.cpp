@@ -71,10 +71,23 @@ bool narrow_by_strings(const inverted_index& index, pace pacing, const field_col
       for (const auto& text : index.columns().long_strings_of(index.slots(), pacing, *next, key.field))
         offer(*next, text);
   };
+  // Keywords are scattered in memory. A short loop over several lets their cache misses overlap.
+  constexpr std::size_t fetched_together = 32;
+  std::vector<std::pair<slot_t, term_id>> batch;
+  const auto offer_batch = [&] {
+    for (const auto& fact : batch)
+      __builtin_prefetch(index.columns().keyword(fact.second).view().data());
+    for (const auto& [s, v] : batch) {
+      offer_long(s);
+      offer(s, index.columns().keyword(v).view());
+    }
+    batch.clear();
+  };
   each_among(c.keywords, index.slots(), pacing, choice.undecided, 60, [&](slot_t s, term_id v) {
-    offer_long(s);
-    offer(s, index.columns().keyword(v).view());
+    batch.emplace_back(s, v);
+    if (batch.size() == fetched_together) offer_batch();
   });
+  offer_batch();
   offer_long(index.slots().end());
   return leading.decide(choice);
 }

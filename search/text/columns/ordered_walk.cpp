@@ -9,11 +9,29 @@ namespace {
 /// Reading a string takes as long as so many steps of a walk, and reading a number as long as one.
 constexpr std::uint64_t steps_of_string = 8;
 
+/// Tells quickly that a slot is not in a set. It spares most slots the binary search of a list.
+class slot_sieve {
+public:
+  explicit slot_sieve(const slot_set& set) : set_(set), maybe_(std::bit_ceil(16 * set.list().size() + 1)) {
+    for (const auto s : set.list())
+      maybe_[s & (maybe_.size() - 1)] = true;
+  }
+
+  bool contains(slot_t s) const {
+    return (!set_.is_list() || maybe_[s & (maybe_.size() - 1)]) && set_.contains(s);
+  }
+
+private:
+  const slot_set& set_;
+  std::vector<bool> maybe_;
+};
+
 /// Returns the undecided slots up to the key at which there are as many as are wanted, or nothing if that
 /// takes too many steps.
 std::optional<slot_set> walk(const value_order& order, const fact_slots& facts, const slot_table& table,
                              pace pacing, bool descending, const slot_choice& choice, std::uint64_t steps) {
   auto runs = order.find({0, UINT32_MAX});
+  const slot_sieve undecided{choice.undecided};
   slot_set found(table.end());
   std::size_t count = 0;
   value_order::key last = 0;
@@ -27,7 +45,7 @@ std::optional<slot_set> walk(const value_order& order, const fact_slots& facts, 
     *run = descending ? run->first(run->size() - 1) : run->subspan(1);
     if (run->empty()) runs.erase(run);
     const auto s = table.from_stored(facts[value_order::position_of(next)]);
-    if (!choice.undecided.contains(s) || found.contains(s)) continue;
+    if (!undecided.contains(s) || found.contains(s)) continue;
     found.insert(s);
     ++count;
   }

@@ -94,7 +94,7 @@ std::vector<weighted_match> find_wholes(const index_view& view, const query_node
         having.emplace_back(s, static_cast<std::uint32_t>(i));
         return counts(i);
       },
-      pacing);
+      pacing, view.visible());
   if (!std::ranges::is_sorted(having)) std::sort(having.begin(), having.end(), pacing.comparing(std::less{}));
 
   std::vector<weighted_match> found;

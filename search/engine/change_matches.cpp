@@ -7,6 +7,24 @@ namespace {
 /// Of the keys and values that one page checks. It also bounds what a patch of that page reads.
 constexpr std::size_t checked_bytes_max = std::size_t{512} << 10;
 
+/// In a range with fewer keys, the filter is tested on those alone.
+constexpr std::size_t listed_keys_max = 4'096;
+
+slot_set matches_in(const search_plan& plan, const key_ranges::range& keys) {
+  const auto& docs = plan.index.docs;
+  auto first = docs.first_with_keys(key_ranges::union_of({keys}), listed_keys_max);
+  plan.pacing.spend(20 * first.size());
+  std::optional<slot_set> among;
+  if (first.size() < listed_keys_max) {
+    std::ranges::sort(first);
+    doc_set listed(docs.limit());
+    for (const auto d : first)
+      listed.insert(d);
+    among = slots_of(listed, plan.slots(), plan.pacing);
+  }
+  return plan.index.text->slots_matching(plan.matching(plan.filter.tree.value(), or_null(among)));
+}
+
 /// The index proposes, and each value decides alone: among others, `connecti*` also finds "connected".
 class match_check {
 public:
@@ -15,10 +33,8 @@ public:
         trusts_index_(plan.request.filter.size() > limits::search_query_bytes_max &&
                       find_node(filter_, matches_words) == nullptr),
         // It borrows the analyzer of this thread.
-        alone_(text_index::make(*plan.index.settings.text, {std::shared_ptr<void>{}, &plan.words()}).value()),
-        found_(plan.index.text->slots_matching(plan.matching(filter_))) {}
-
-  bool proposes(doc_id d) const { return found_.contains(plan_.slot_of(d)); }
+        alone_(
+            text_index::make(*plan.index.settings.text, {std::shared_ptr<void>{}, &plan.words()}).value()) {}
 
   /// Whether a proposed value is to be changed.
   bool confirms(doc_id d) {
@@ -38,7 +54,6 @@ private:
   /// Reading a long list again for each value is slow, and the index answers comparisons exactly.
   bool trusts_index_;
   text_index alone_;
-  slot_set found_; ///< A search would find these.
 };
 
 } // namespace
@@ -47,11 +62,12 @@ search_result page_of_matches(const search_plan& plan, const key_ranges::range& 
   match_check check{plan};
   search_result out;
   std::size_t bytes = 0;
-  plan.index.docs.each_from(keys.start, [&](doc_id d) {
+  const auto proposed = matches_in(plan, keys);
+  const auto offer = [&](doc_id d) {
     plan.pacing.spend(30);
     const auto stored = plan.index.docs.at(d);
     if (!keys.end.empty() && stored.key >= keys.end) return false;
-    if (!check.proposes(d)) return true;
+    if (!proposed.contains(plan.slot_of(d))) return true;
     if (out.hits.size() == plan.request.limit || bytes >= checked_bytes_max) {
       out.cursor = stored.key;
       return false;
@@ -65,7 +81,11 @@ search_result page_of_matches(const search_plan& plan, const key_ranges::range& 
     hit.type = is_json ? media_type::json : stored.type;
     if (plan.request.values) hit.value = stored.value;
     return true;
-  });
+  };
+  if (proposed.is_list())
+    plan.index.docs.each_among(documents_of(proposed, plan.slots(), plan.pacing), keys, plan.pacing, offer);
+  else
+    plan.index.docs.each_from(keys.start, offer);
   return out;
 }
 

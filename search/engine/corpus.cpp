@@ -100,6 +100,32 @@ doc_set corpus::with_keys(const key_ranges& keys, const pace& pacing) const {
   return found;
 }
 
+void corpus::each_among(const doc_set& among, const key_ranges::range& keys, const pace& pacing,
+                        const std::function<bool(doc_id)>& use) const {
+  if (!keys.end.empty() && keys.start >= keys.end) return;
+  const auto last = keys.end.empty() ? by_key_.end() : by_key_.lower_bound(std::string_view{keys.end});
+  auto at = by_key_.lower_bound(std::string_view{keys.start});
+  // It walks the keys until that has cost about as much as ordering the members would.
+  constexpr std::size_t steps_for_member = 4;
+  for (auto steps = steps_for_member * among.size(); at != last && steps > 0; ++at, --steps) {
+    pacing.spend(10);
+    if (among.contains(*at) && contains(*at) && !use(*at)) return;
+  }
+  if (at == last) return;
+  std::vector<std::pair<std::string_view, doc_id>> left;
+  among.each([&, first = rows_[*at].key()](doc_id d) {
+    pacing.spend(30);
+    if (!contains(d)) return;
+    const auto key = rows_[d].key();
+    if (key >= first && (keys.end.empty() || key < keys.end)) left.emplace_back(key, d);
+  });
+  const auto later = pacing.comparing(std::greater{});
+  for (std::make_heap(left.begin(), left.end(), later); !left.empty(); left.pop_back()) {
+    std::pop_heap(left.begin(), left.end(), later);
+    if (!use(left.back().second)) return;
+  }
+}
+
 std::vector<doc_id> corpus::first_with_keys(const key_ranges& keys, std::size_t most) const {
   std::vector<doc_id> found;
   for (auto& [start, end] : keys.ranges())

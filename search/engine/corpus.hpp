@@ -15,6 +15,7 @@
 #include <absl/container/flat_hash_set.h>
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -90,6 +91,10 @@ public:
     for (auto at = by_key_.lower_bound(key); at != by_key_.end(); ++at)
       if (rows_[*at].present() && !use(*at)) return;
   }
+  /// The same for the documents in a range of keys that are `among` these. Its time grows
+  /// with their number, however many others lie between them.
+  void each_among(const doc_set& among, const key_ranges::range& keys, const pace& pacing,
+                  const std::function<bool(doc_id)>& use) const;
 
   /// The callback by which the indexes order documents of equal score. `self` is a corpus.
   static std::string_view key_of(const void* self, doc_id d) {

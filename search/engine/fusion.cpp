@@ -28,9 +28,8 @@ doc_set scale_sample(const search_plan& p) {
   auto candidates = p.vectors->contained().among(allowed_documents(p));
   if (candidates.size() <= scale_sample_size) return candidates;
   doc_set sample;
-  p.index.docs.each_from(p.request.prefix, [&](doc_id d) {
-    p.pacing.spend(10);
-    if (candidates.contains(d)) sample.insert(d);
+  p.index.docs.each_among(candidates, {p.request.prefix, ""}, p.pacing, [&](doc_id d) {
+    sample.insert(d);
     return sample.size() < scale_sample_size;
   });
   return sample;

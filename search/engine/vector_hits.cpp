@@ -52,9 +52,9 @@ std::optional<double> estimated_floor(const search_plan& p) {
   std::size_t passed = 0;
   const auto offer = [&](doc_id d) {
     p.pacing.spend(5);
-    if (candidates.contains(d) && passed++ * floor_sample_max >= sample.size() * candidates.size() &&
-        sample.size() < floor_sample_max)
+    if (passed++ * floor_sample_max >= sample.size() * candidates.size() && sample.size() < floor_sample_max)
       sample.push_back(d);
+    return sample.size() < floor_sample_max;
   };
   // Document numbers depend on values that the caller may not read.
   const bool by_key = p.readable || p.index.docs.size() <= sampled_by_key_max;
@@ -62,7 +62,7 @@ std::optional<double> estimated_floor(const search_plan& p) {
       candidates.is_copy_of(p.caches->floor_candidates))
     sample = p.caches->floor_documents;
   else if (by_key)
-    p.index.docs.each(offer);
+    p.index.docs.each_among(candidates, {p.request.prefix, ""}, p.pacing, offer);
   else
     candidates.each(offer);
   if (p.caches == nullptr) return floor_of(p, sample);

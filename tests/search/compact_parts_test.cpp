@@ -283,6 +283,30 @@ TEST(short_texts, texts_are_still_found_after_their_documents_move_to_other_slot
   EXPECT_NE(index.slots().to_stored(*index.slots().slot_of(1)), first);
 }
 
+TEST(corpus, visits_some_documents_of_a_range_in_the_order_of_their_keys) {
+  corpus docs;
+  for (int n = 0; n < 1'000; ++n)
+    docs.put(std::to_string(n * 377 % 1'000), blob{"v"}, media_type::text, revision_t{1});
+  for (const doc_id one_in : {1U, 5U, 50U, 2'000U}) {
+    doc_set among;
+    for (auto d = one_in - 1; d < docs.limit(); d += one_in)
+      among.insert(d);
+    for (const auto& keys : std::vector<key_ranges::range>{{"", ""}, {"2", "7"}, {"8", ""}, {"7", "2"}}) {
+      std::vector<doc_id> expected;
+      docs.each_from(keys.start, [&](doc_id d) {
+        if (among.contains(d) && (keys.end.empty() || docs.at(d).key < keys.end)) expected.push_back(d);
+        return expected.size() < 150;
+      });
+      std::vector<doc_id> visited;
+      docs.each_among(among, keys, {}, [&](doc_id d) {
+        visited.push_back(d);
+        return visited.size() < 150;
+      });
+      EXPECT_EQ(visited, expected) << "one in " << one_in << ", from " << keys.start;
+    }
+  }
+}
+
 TEST(corpus, keeps_keys_of_any_length) {
   corpus docs;
   const revision_t revision{(std::uint64_t{1} << 53) - 1};

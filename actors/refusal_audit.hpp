@@ -19,7 +19,7 @@ public:
   /// Writes an audit line for a refusal of the kind `forbidden` or `unauthenticated`, and ignores other
   /// kinds. Beyond lines_max it only counts the refusal. The two kinds are counted apart, so that callers
   /// without a token cannot hide what a user has tried. `table` supplies the caller's name.
-  void add(const storage::access_table& table, caller_id caller, const refusal& why) {
+  void add(const storage::access_table& table, const principal& caller, const refusal& why) {
     if (why.kind != refusal_kind::forbidden && why.kind != refusal_kind::unauthenticated) return;
     const bool is_of_user = why.kind == refusal_kind::forbidden && !why.blames_connection;
     if ((is_of_user ? forbidden_ : unauthenticated_)++ < lines_max)

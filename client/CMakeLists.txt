@@ -4,5 +4,5 @@ troupe_library(client FOLDERS . PRECOMPILED caf LINKS troupe::messages troupe::m
 
 file(GLOB cli_sources CONFIGURE_DEPENDS cli/*.cpp import/*.cpp)
 troupe_program(troupe SOURCES ${cli_sources} PRECOMPILED values
-  LINKS troupe::client troupe::command_line troupe::etcd_schema troupe::formats troupe::secrets troupe::curl)
+  LINKS troupe::client troupe::command_line troupe::etcd_schema troupe::formats troupe::jwt troupe::secrets troupe::curl)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

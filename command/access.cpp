@@ -15,7 +15,6 @@ namespace {
 constexpr std::array<std::string_view, 5> permission_names{"monitor", "members", "snapshots", "users",
                                                            "collections"};
 constexpr std::size_t token_id_digits = 16;
-/// The end of the year 9999, the last one that RFC 3339 can write.
 
 error wrong_change(std::string why) {
   return {errc::invalid_argument, std::move(why)};
@@ -81,7 +80,7 @@ result<void> check_change(const remove_user& user) {
   return validate_user_or_role(user.name, "a user");
 }
 result<void> check_change(const remove_token& token) {
-  if (token.id == anonymous_caller || token.id == member_caller) return wrong_change("no token has this id");
+  if (token.id == anonymous_caller || token.id >= signed_caller) return wrong_change("no token has this id");
   return {};
 }
 result<void> check_change(const add_token& token, bool may_last_for_ever = false) {
@@ -122,6 +121,23 @@ result<void> check_change(const switch_access& change) {
   if (change.certified_user.empty()) return {};
   if (!change.on) return wrong_change("turning access control off names no user");
   return validate_user_or_role(change.certified_user, "a user");
+}
+result<void> check_change(const remove_signing_key& key) {
+  const auto fits = [](char c) { return c > ' ' && c <= '~' && c != '/' && c != '"' && c != '\\'; };
+  if (key.id.find_first_not_of('.') == std::string::npos ||
+      key.id.size() > limits::signing_key_id_bytes_max || !std::ranges::all_of(key.id, fits))
+    return wrong_change("the id of a signing key has 1 to " +
+                        std::to_string(limits::signing_key_id_bytes_max) +
+                        " ASCII letters, digits and signs, without spaces, slashes and quotation marks, and "
+                        "not only dots");
+  return validate_user_or_role(key.user, "a user");
+}
+result<void> check_change(const signing_key& key) {
+  if (key.public_key.empty()) return wrong_change("the public key is missing");
+  if (key.public_key.size() > limits::public_key_bytes_max)
+    return wrong_change(
+        describe_excess("the public key", key.public_key.size(), limits::public_key_bytes_max));
+  return check_change(remove_signing_key{key.user, key.id});
 }
 
 template <class Items, class Text>
@@ -190,6 +206,13 @@ std::string change_text(const edit_role& edit) {
 }
 std::string change_text(const switch_access& change) {
   return change.on ? "turn access control on" : "turn access control off";
+}
+std::string change_text(const signing_key& key) {
+  return "add signing key " + key.id + " user=" + key.user +
+         " algorithm=" + std::string{to_string(key.algorithm)};
+}
+std::string change_text(const remove_signing_key& key) {
+  return "remove signing key " + key.id + " user=" + key.user;
 }
 
 } // namespace

@@ -10,6 +10,7 @@
 #include "base/result.hpp"
 #include "command/definition_tag.hpp"
 #include "command/key_ranges.hpp"
+#include "command/signed_token.hpp"
 
 #include <array>
 #include <cstdint>
@@ -23,12 +24,28 @@
 namespace troupe {
 
 /// Who asks: the id of a token, that of a user whom a certificate names (storage/state/access_table.hpp), or
-/// one of the two values below.
+/// one of the values below.
 using caller_id = strong_u64<struct caller_tag>;
 /// Has no token. May do everything while access control is off, and nothing afterwards.
 inline constexpr caller_id anonymous_caller{0};
 /// A node itself, or a process that a peer port trusts. May do everything.
 inline constexpr caller_id member_caller{UINT64_MAX};
+/// Has a signed token. It may do nothing by this id, so that no check can overlook what the token leaves out.
+inline constexpr caller_id signed_caller{UINT64_MAX - 1};
+
+/// A caller together with its signed token, if it has one. Reads are checked by it.
+struct principal {
+  principal(caller_id caller = anonymous_caller, std::shared_ptr<const signed_token> shown = nullptr)
+      : id(caller), token(std::move(shown)) {}
+
+  /// Returns the filter that confines the caller, or an empty one.
+  std::string_view filter() const { return token ? std::string_view{token->claims.filter} : ""; }
+
+  caller_id id;
+  std::shared_ptr<const signed_token> token; ///< set if, and only if, `id` is signed_caller
+
+  friend bool operator==(const principal&, const principal&) = default;
+};
 
 /// The SHA-256 of a token. The token itself is neither stored nor logged.
 struct token_hash {
@@ -65,7 +82,9 @@ struct credentials {
   /// The name in the sender's verified certificate. Without a token it is the user, whom the Raft actor looks
   /// up. Part of feature level 11.
   blob certified_name = {};
+  std::shared_ptr<const signed_token> jwt = {}; ///< what `token` says, if it has the form of a signed one
 
+  principal who() const { return {caller, caller == signed_caller ? jwt : nullptr}; }
   friend bool operator==(const credentials&, const credentials&) = default;
 };
 
@@ -109,7 +128,7 @@ struct put_user {
 
   friend bool operator==(const put_user&, const put_user&) = default;
 };
-/// Ends the tokens of the user too.
+/// Ends the tokens of the user too, and removes its signing keys.
 struct remove_user {
   std::string name;
   friend bool operator==(const remove_user&, const remove_user&) = default;
@@ -138,7 +157,8 @@ struct remove_token {
   friend bool operator==(const remove_token&, const remove_token&) = default;
 };
 
-/// Gives the user "admin" the role "admin", no password, and only this token. For members alone.
+/// Gives the user "admin" the role "admin", no password, no signing key, and only this token. For members
+/// alone.
 struct reset_administrator {
   add_token token;
   friend bool operator==(const reset_administrator&, const reset_administrator&) = default;
@@ -197,7 +217,7 @@ struct switch_access {
 
 struct access_change {
   std::variant<access_role, remove_role, put_user, remove_user, add_token, remove_token, reset_administrator,
-               initial_administrator, edit_user, edit_role, switch_access>
+               initial_administrator, edit_user, edit_role, switch_access, signing_key, remove_signing_key>
       what;
   /// The user or role must have this tag. Only for the first four kinds of change.
   std::optional<definition_tag> if_tag = {};
@@ -247,10 +267,14 @@ struct token_status {
   friend bool operator==(const token_status&, const token_status&) = default;
 };
 struct access_listing {
-  bool on = false;                  ///< access control
-  std::vector<access_role> roles;   ///< by name
-  std::vector<user_status> users;   ///< by name
-  std::vector<token_status> tokens; ///< by id
+  bool on = false;                            ///< access control
+  std::vector<access_role> roles;             ///< by name
+  std::vector<user_status> users;             ///< by name
+  std::vector<token_status> tokens;           ///< by id
+  std::vector<signing_key> signing_keys = {}; ///< by user and id. Part of feature level 29
+  /// Set if the caller has asked for its own access with this token. The only role is then what the token may
+  /// read. Never encoded.
+  std::shared_ptr<const signed_token> own_token = {};
   // For etcd's protocol. Never encoded.
   index_t version = {};     ///< the entry of the last change
   revision_t revision = {}; ///< of the key space

@@ -13,6 +13,9 @@ constexpr bool is_valid(permission v) {
   return v <= permission::collections;
 }
 
+constexpr bool is_valid(signature_algorithm v) {
+  return v <= signature_algorithm::rs256;
+}
 constexpr bool is_valid(edit_user::action v) {
   return v <= edit_user::action::revoke;
 }
@@ -102,6 +105,18 @@ void serialize(Archive& ar, switch_access& v, unsigned level) {
   if (level >= levels::certificate_names) ar& v.certified_user;
 }
 template <class Archive>
+void serialize(Archive& ar, signing_key& v, unsigned) {
+  ar& v.user;
+  ar& v.id;
+  ar& v.algorithm;
+  ar& v.public_key;
+}
+template <class Archive>
+void serialize(Archive& ar, remove_signing_key& v, unsigned) {
+  ar& v.user;
+  ar& v.id;
+}
+template <class Archive>
 void serialize(Archive& ar, access_change& v, unsigned level) {
   ar& v.what;
   if (level >= levels::definition_tags) ar& v.if_tag;
@@ -129,11 +144,12 @@ void serialize(Archive& ar, token_status& v, unsigned) {
   ar& v.expires_s;
 }
 template <class Archive>
-void serialize(Archive& ar, access_listing& v, unsigned) {
+void serialize(Archive& ar, access_listing& v, unsigned level) {
   ar& v.on;
   ar& v.roles;
   ar& v.users;
   ar& v.tokens;
+  if (level >= levels::signing_keys) ar& v.signing_keys;
 }
 
 } // namespace troupe

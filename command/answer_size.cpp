@@ -67,6 +67,8 @@ struct answer_estimator {
   }
   void operator()(const access_listing& listing) {
     size.content += listed_token_bytes * listing.tokens.size();
+    for (const auto& key : listing.signing_keys)
+      add_item(key.user.size() + key.id.size() + key.public_key.size());
     for (const auto& role : listing.roles) {
       size.overhead += role.name.size() + item_overhead;
       add_texts(role.read);

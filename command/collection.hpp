@@ -97,8 +97,9 @@ std::string tie_break_text(const sort_key& key);
 /// Asks a node for the collections of which the caller may read a key; for all, if it may change them.
 /// Linearizable; answered by a collection_listing.
 struct collections_request {
-  std::string name = {};      ///< only this one; empty: all
-  bool filter_fields = false; ///< for the node's own routes. Never encoded, nor is what it asks for
+  std::string name = {};         ///< only this one; empty: all
+  bool filter_fields = false;    ///< for the node's own routes. Never encoded, nor is what it asks for
+  std::string token_filter = {}; ///< as in search_request
 
   friend bool operator==(const collections_request&, const collections_request&) = default;
 };

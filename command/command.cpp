@@ -28,7 +28,8 @@ bool needs_level_18(const add_token& token) {
 bool needs_level_18(const switch_access& change) {
   return !change.certified_user.empty();
 }
-bool needs_level_18(const one_of<remove_token, reset_administrator, initial_administrator> auto&) {
+bool needs_level_18(const one_of<remove_token, reset_administrator, initial_administrator, signing_key,
+                                 remove_signing_key> auto&) {
   return false;
 }
 
@@ -60,9 +61,13 @@ struct format_of_body {
     return command_format_version_end;
   }
   format_version operator()(const access_change& change) const {
-    if (change.if_tag) return command_format_version_tags;
+    const auto own = (*this)(change.what);
+    if (change.if_tag) return std::max(own, command_format_version_tags);
     const bool is_new = std::visit([](const auto& what) { return needs_level_18(what); }, change.what);
-    return is_new ? command_format_version_level_18 : (*this)(change.what);
+    return is_new ? command_format_version_level_18 : own;
+  }
+  format_version operator()(const one_of<signing_key, remove_signing_key> auto&) const {
+    return command_format_version_signing_keys;
   }
   format_version operator()(const collection_change& change) const {
     if (change.if_tag) return command_format_version_tags;

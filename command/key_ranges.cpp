@@ -24,6 +24,17 @@ key_ranges::key_ranges(std::vector<std::string> prefixes) {
   }
 }
 
+key_ranges key_ranges::intersection(const key_ranges& other) const {
+  key_ranges out;
+  for (auto a = ranges_.begin(), b = other.ranges_.begin(); a != ranges_.end() && b != other.ranges_.end();) {
+    auto& ends_first = b->end.empty() || (!a->end.empty() && a->end < b->end) ? a : b;
+    const auto& start = std::max(a->start, b->start);
+    if (ends_first->end.empty() || start < ends_first->end) out.ranges_.push_back({start, ends_first->end});
+    ++ends_first;
+  }
+  return out;
+}
+
 key_ranges key_ranges::union_of(std::vector<range> ranges) {
   std::ranges::sort(ranges, {}, &range::start);
   key_ranges out;

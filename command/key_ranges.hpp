@@ -39,6 +39,8 @@ public:
   /// Those of its keys that begin with the prefix, and the others.
   key_ranges with_prefix(std::string_view prefix) const;
   key_ranges without_prefix(std::string_view prefix) const;
+  /// Returns the keys that both have.
+  key_ranges intersection(const key_ranges& other) const;
   /// Ascending; they neither overlap nor touch.
   const std::vector<range>& ranges() const { return ranges_; }
 

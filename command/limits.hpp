@@ -106,6 +106,11 @@ inline constexpr std::size_t user_tokens_max = 1'000;
 /// Beside those: the tokens that are evicted, oldest first (add_token::evictable).
 inline constexpr std::size_t evictable_tokens_max = 10'000;
 inline constexpr std::size_t user_evictable_tokens_max = 2'000;
+inline constexpr std::size_t signing_keys_max = 4'096;
+inline constexpr std::size_t user_signing_keys_max = 16;
+inline constexpr std::size_t signing_key_id_bytes_max = 128;
+inline constexpr std::size_t public_key_bytes_max = 2'048; ///< in DER; enough for RSA with 8,192 bits
+inline constexpr std::size_t signed_token_bytes_max = 8'192;
 
 /// Collections. Their names are like those of access control.
 inline constexpr std::size_t collections_max = 4'096;

@@ -65,6 +65,10 @@ enum class outcome : std::uint8_t {
   settings_conflict, ///< the named settings of a collection do not fit those that it keeps
   // From feature level 27 on; likewise.
   tag_differs, ///< a user, role or collection lacks the definition_tag that the change requires
+  // From feature level 29 on; likewise.
+  signing_key_unknown,
+  signing_key_exists,
+  signing_keys_full,
 };
 
 struct refusal_explanation {
@@ -129,6 +133,12 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
     return {{kind::invalid, "this does not fit the collection's other settings; nothing was applied"}};
   case outcome::tag_differs:
     return {{kind::conflict, "it was changed, created or removed since it was read; nothing was applied"}};
+  case outcome::signing_key_unknown: return {{kind::conflict, "the user has no signing key with this id"}};
+  case outcome::signing_key_exists:
+    return {{kind::conflict, "the user has another signing key with this id; choose a new id, or remove that "
+                             "key first, which ends its tokens"}};
+  case outcome::signing_keys_full:
+    return {{kind::conflict, "a user may have 16 signing keys, and all users together 4,096"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:

@@ -36,6 +36,9 @@ struct range_query {
   bool vectors = false;        ///< as in get_query; they count towards bytes_max
   /// With `vectors`: those that the cluster has made are left out. Part of feature level 25.
   bool only_client_vectors = false;
+  /// `at` is only that of an earlier page. A caller who may not read old revisions gets the newest. Never
+  /// encoded.
+  bool continues = false;
 
   /// Whether it may have to visit many more keys than it returns.
   bool scans() const { return sort != sort_target::key || filter != revision_filter{}; }

@@ -149,6 +149,9 @@ struct search_request {
   /// With `matches_from`: the fields that the change sets. Its filter may ask for the values that lack one,
   /// even if no value has it yet.
   std::vector<std::string> patched_fields = {};
+  /// The filter of the caller's signed token. The answer is that of an index without the values that fail it.
+  /// Never encoded.
+  std::string token_filter = {};
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };

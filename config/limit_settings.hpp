@@ -17,7 +17,7 @@ struct limit_settings {
   std::uint64_t command_bytes = 16u << 20;             ///< one encoded transaction
   std::uint64_t http_header_bytes = 16u << 10;         ///< request line and header fields; more is 431
   std::uint64_t http_body_bytes = 24u << 20;           ///< more is 413
-  std::uint64_t connections = 4096;                    ///< HTTP connections open at once
+  std::uint64_t connections = 16'384;                  ///< HTTP connections open at once
   std::uint64_t requests_in_flight = 16'384;           ///< in one gateway; more is 503
   std::uint64_t requests_in_flight_bytes = 256u << 20; ///< their bodies and answers in memory; more is 503
   std::uint64_t pipelined_requests = 64;               ///< of one connection, unanswered

@@ -3,6 +3,7 @@
 #include "base/ids.hpp"
 #include "command/collection_table.hpp"
 #include "command/request.hpp"
+#include "storage/state/access_table.hpp"
 
 #include <atomic>
 #include <mutex>
@@ -45,8 +46,20 @@ public:
     return embedded_;
   }
 
+  /// A copy of the table by which the Raft actor admits requests. It may be a moment behind.
+  void set_access(const storage::access_table& table) {
+    if (table.version() == access_.version()) return;
+    const std::scoped_lock lock{mutex_};
+    access_ = table;
+  }
+  storage::access_table access() const {
+    const std::scoped_lock lock{mutex_};
+    return access_;
+  }
+
 private:
-  mutable std::mutex mutex_; ///< guards embedded_
+  mutable std::mutex mutex_; ///< guards access_ and embedded_
+  storage::access_table access_;
   embedded_values embedded_;
   std::atomic<term_t> term_;
   std::atomic<leader_state> leader_{leader_state::awaited};

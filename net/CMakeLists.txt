@@ -29,6 +29,8 @@ troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
 
 troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${ARGON2_LIBRARY})
 
+troupe_library(jwt FOLDERS jwt PRECOMPILED values LINKS troupe::formats Boost::json OpenSSL::Crypto)
+
 # The parts of the protocols that know the front end.
 set(serving_sources http/gateway.cpp http/metrics.cpp rest/job_runner.cpp rest/monitoring_port.cpp rest/mount.cpp
   mcp/mount.cpp grpc/connection.cpp grpc/server.cpp grpc/standard_metrics.cpp)
@@ -39,7 +41,7 @@ endforeach()
 
 troupe_library(rest FOLDERS transport SOURCES ${http_sources} ${rest_sources} ${mcp_sources}
   ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp PRECOMPILED values
-  LINKS troupe::formats troupe::secrets troupe::tls Boost::url)
+  LINKS troupe::formats troupe::jwt troupe::secrets troupe::tls Boost::url)
 add_dependencies(troupe_rest troupe_console)
 
 # troupe::etcd_schema: the messages of etcd's protocol. troupe::etcd_translation: they in troupe's terms and as JSON,

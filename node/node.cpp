@@ -1,6 +1,7 @@
 #include "node/node.hpp"
 
 #include "actors/audit.hpp"
+#include "actors/raft/requests/access_check.hpp"
 #include "actors/steady_clock.hpp"
 #include "backup/target/open_target.hpp"
 #include "base/ascii.hpp"
@@ -22,6 +23,7 @@
 #include "node/process_memory.hpp"
 #include "node/process_metrics.hpp"
 #include "node/restart_commands.hpp"
+#include "node/signed_tokens.hpp"
 #include "node/turn_metrics.hpp"
 
 #include <prometheus/registry.h>
@@ -181,6 +183,7 @@ options_of_frontend(const config::node_config& config, std::shared_ptr<const kno
   net::frontend_options o{config.limits, config.log.slow_request};
   o.limits.connections = connections_allowed(config.limits.connections, descriptors_to_reserve(config));
   o.leader = [cluster] { return cluster->leader(); };
+  o.party_of = [cluster](const credentials& from) { return party_of(cluster->access(), from); };
   o.term = [cluster] { return cluster->term(); };
   o.cluster = [cluster = std::move(cluster)] { return cluster->get(); };
   o.memory_room = [memory] { return memory->request_room(); };
@@ -299,6 +302,7 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
   gateway_options.tls = tls.http;
   auto routes = options_of_routes(config, alive);
   routes.review = review;
+  routes.signed_tokens = make_signed_token_cache(cluster);
   routes.memory_room = [memory] { return memory->transient_room(); };
   routes.memory_fits = [memory](std::size_t bytes) { return memory->fits(bytes); };
   auto loop = std::make_shared<net::event_loop>(

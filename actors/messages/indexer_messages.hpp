@@ -26,7 +26,7 @@ struct routed_search {
   std::uint64_t id = 0; ///< the request id that the client chose
   search_request request;
   deadline due;
-  caller_id caller = anonymous_caller;
+  principal caller = {};
   std::optional<collections_request> listing = {}; ///< answered in place of `request`, and as fresh
   bool is_probe = false;      ///< It only asks whether this node is ready, and so waits for no backlog.
   bool may_lag = false;       ///< After half of its time, this probe no longer waits for its read index.

@@ -103,7 +103,7 @@ struct routed_query {
   std::uint64_t id = 0; ///< the caller's request id
   query request;
   deadline due;
-  caller_id caller = anonymous_caller;
+  principal caller = {};
   user_id leases_of = {}; ///< of a renewal: whose leases the leader has renewed; 0: those of all users
   std::shared_ptr<const lease_times> times = {}; ///< for the leases of the answer; null: unknown
   bool wait_for_revision = true;                 ///< as in read_request

@@ -17,20 +17,21 @@
 
 namespace troupe {
 
-/// Says which hub answers a watch.
-inline storage::watch_kind kind_of(const watch_request& watch) {
-  return watch.filter.empty() ? storage::watch_kind::plain : storage::watch_kind::filtered;
-}
-
 /// A watch with the address for its answer.
 struct routed_watch {
   answer_sink_actor sink;
   std::uint64_t id = 0; ///< the request id that the client chose
   watch_request request;
   deadline due;
-  caller_id caller = anonymous_caller;
+  principal caller = {};
   bool without_leader = false; ///< as in local_options
 };
+
+/// Says which hub answers a watch.
+inline storage::watch_kind kind_of(const routed_watch& watch) {
+  const bool is_plain = watch.request.filter.empty() && watch.caller.filter().empty();
+  return is_plain ? storage::watch_kind::plain : storage::watch_kind::filtered;
+}
 
 /// Watches without `from` begin behind this log index. Sent without watches when the access table has
 /// changed, and with `cut_off`.

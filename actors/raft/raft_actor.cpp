@@ -72,7 +72,7 @@ private:
     auto all = std::exchange(m.watches, {});
     std::array batches{m, m};
     for (auto& w : all)
-      batches.at(number_of(kind_of(w.request))).watches.push_back(std::move(w));
+      batches.at(number_of(kind_of(w))).watches.push_back(std::move(w));
     for (std::size_t kind = 0; kind < batches.size(); ++kind)
       if (all.empty() || !batches.at(kind).watches.empty())
         self_->send(watches.at(kind), std::move(batches.at(kind)));

@@ -327,8 +327,10 @@ void raft_driver::maintain() {
 }
 
 void raft_driver::finish_turn() {
-  if (const auto& known = ctx_.options.cluster)
+  if (const auto& known = ctx_.options.cluster) {
     known->set_embedded(ctx_.facts.collections, ctx_.facts.has_model);
+    known->set_access(ctx_.facts.access);
+  }
   if (gate_.advance()) submit_accepted();
   ctx_.answers.flush(&ctx_.out);
   ctx_.schedule_ready();

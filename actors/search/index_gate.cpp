@@ -1,9 +1,29 @@
 #include "actors/search/index_gate.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace troupe {
+
+bool index_gate::make_room_for(party_id party) {
+  if (!full()) return true;
+  std::map<party_id, std::size_t> counts{{party, 1}};
+  for (const auto* queue : {&waiting_, &repeats_})
+    for (const auto& one : *queue)
+      ++counts[one.what.party];
+  const auto greediest = *std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; });
+  if (greediest.second == counts[party]) return false;
+  for (auto* queue : {&waiting_, &repeats_}) {
+    const auto newest = std::find_if(queue->rbegin(), queue->rend(),
+                                     [&](const auto& one) { return one.what.party == greediest.first; });
+    if (newest == queue->rend()) continue;
+    refusals_.push_back(std::move(newest->what.displace));
+    queue->erase(std::next(newest).base());
+    break;
+  }
+  return true;
+}
 
 void index_gate::add_search(search one) {
   if (!closed_) waiting_.push_back({++last_, std::move(one)});
@@ -37,6 +57,7 @@ void index_gate::next_turn(reader who, std::function<void(bool)> answer, std::op
     one.is = kind::slow;
     --quick_;
     ++slow_;
+    slow_shares_.add(one.of.what.party, who);
   }
   if (parts) one.parts = *std::move(parts);
   one.answer = std::move(answer);
@@ -52,6 +73,7 @@ index_gate::waiting_search index_gate::remove(reader who) {
   readers_.erase(who);
   if (one.is == kind::quick) --quick_;
   if (one.is == kind::slow) --slow_;
+  slow_shares_.remove(who);
   return std::move(one.of);
 }
 
@@ -87,7 +109,7 @@ index_gate::action index_gate::next_action() {
     return first;
   }
   auto next = next_change();
-  if (!next && has_slow_room()) next = begin_one(repeats_, kind::slow);
+  if (!next) next = share_slow_room();
   if (!next && quick_ < threads_) next = begin_one(waiting_, kind::quick);
   if (!next) next = resume_search();
   return next ? next : resume_saver();
@@ -152,21 +174,60 @@ index_gate::way index_gate::way_of(arrival number, const part_set& parts) const 
   return found;
 }
 
-index_gate::action index_gate::begin_one(std::deque<waiting_search>& from, kind as) {
+std::optional<std::pair<index_gate::part_set, index_gate::way>>
+index_gate::beginning_of(const waiting_search& one, kind as) const {
+  auto parts = one.what.parts();
+  if (!parts) return std::nullopt;
+  const auto its_way = way_of(as == kind::slow ? last_ + 1 : one.number, *parts);
+  if (its_way == way::blocked || (as == kind::slow && its_way == way::passes)) return std::nullopt;
+  return std::pair{*std::move(parts), its_way};
+}
+
+index_gate::action index_gate::begin_one(std::deque<waiting_search>& from, kind as, std::size_t slow_max) {
   for (auto next = from.begin(); next != from.end(); ++next) {
-    auto parts = next->what.parts();
-    if (!parts) continue;
-    const auto its_way = way_of(as == kind::slow ? last_ + 1 : next->number, *parts);
-    if (its_way == way::blocked || (as == kind::slow && its_way == way::passes)) continue;
+    auto beginning =
+        slow_shares_.held_by(next->what.party) <= slow_max ? beginning_of(*next, as) : std::nullopt;
+    if (!beginning) continue;
     auto one = std::move(*next);
     from.erase(next);
     const auto who = ++last_;
     action begin = std::bind_front(one.what.begin, who, as == kind::slow);
-    readers_.emplace(who, open_reader{as, std::move(one), *std::move(parts), its_way == way::passes});
+    if (as == kind::slow) slow_shares_.add(one.what.party, who);
+    readers_.emplace(
+        who, open_reader{as, std::move(one), std::move(beginning->first), beginning->second == way::passes});
     ++(as == kind::slow ? slow_ : quick_);
     return begin;
   }
   return nullptr;
+}
+
+index_gate::action index_gate::share_slow_room() {
+  if (repeats_.empty()) return nullptr;
+  if (has_slow_room()) {
+    std::set<std::size_t> counts;
+    for (const auto& one : repeats_)
+      counts.insert(slow_shares_.held_by(one.what.party));
+    for (const auto count : counts)
+      if (auto begin = begin_one(repeats_, kind::slow, count)) return begin;
+    return nullptr;
+  }
+  const auto is_owed_room = [this](const waiting_search& one) {
+    return slow_shares_.victim_for(one.what.party) && beginning_of(one, kind::slow);
+  };
+  if (std::ranges::any_of(readers_, [](const auto& entry) { return entry.second.is_ousted; }) ||
+      std::ranges::none_of(repeats_, is_owed_room))
+    return nullptr;
+  // The search with the fewest turns loses the least work.
+  const auto greediest = readers_.at(slow_shares_.oldest_of_greediest().value()).of.what.party;
+  const auto victim = std::ranges::min_element(paused_searches_, {}, [&](reader who) {
+    const auto& one = readers_.at(who);
+    return std::pair{one.of.what.party != greediest, one.turns};
+  });
+  if (victim == paused_searches_.end() || readers_.at(*victim).of.what.party != greediest) return nullptr;
+  auto& one = readers_.at(*victim);
+  paused_searches_.erase(victim);
+  one.is_ousted = true;
+  return std::bind_front(std::exchange(one.answer, nullptr), false);
 }
 
 index_gate::action index_gate::resume_search() {
@@ -177,12 +238,18 @@ index_gate::action index_gate::resume_search() {
       return may_pause_for(readers_.at(who), change) && !is_held(change, change.parts());
     });
   };
-  const auto next = std::ranges::find_if_not(paused_searches_, stays_paused);
-  if (next == paused_searches_.end()) return nullptr;
+  std::map<party_id, std::uint64_t> last_turns;
+  for (const auto& [who, open] : readers_)
+    last_turns[open.of.what.party] = std::max(last_turns[open.of.what.party], open.resumed);
+  const auto next = std::ranges::min_element(paused_searches_, {}, [&](reader who) {
+    return std::pair{stays_paused(who), last_turns[readers_.at(who).of.what.party]};
+  });
+  if (stays_paused(*next)) return nullptr;
   auto& one = readers_.at(*next);
   paused_searches_.erase(next);
   const bool goes_on = !closed_ && may_go_on(one) && one.of.what.is_wanted();
   ++one.turns;
+  one.resumed = ++last_;
   return std::bind_front(std::exchange(one.answer, nullptr), goes_on);
 }
 

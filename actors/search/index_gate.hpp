@@ -6,6 +6,7 @@
 // writer, which keeps all others out of its parts. The arrangement of the parts changes between the turns of
 // the slow searches that it does not concern. Decision 30 gives the reasons for the rules.
 
+#include "base/fair_shares.hpp"
 #include "search/engine/part_set.hpp"
 
 #include <cstdint>
@@ -29,6 +30,10 @@ namespace troupe {
 /// for a thread. A search is refused only if the gate is full(), or if its time ends first; close() drops all
 /// that wait.
 ///
+/// Parties share the room for slow searches, their turns, and the room for waiting ones. A slow search also
+/// has to give up if its party has more of them than it leaves for another, whose search waits to begin
+/// again.
+///
 /// A reader is open from its beginning until end() or repeat(). The gate has one owner.
 class index_gate {
 public:
@@ -49,6 +54,10 @@ public:
     /// Returns the parts that it would read if it began now. Returns nothing if further changes have to come
     /// first, because the index has half of a transaction.
     std::function<std::optional<part_set>()> parts = part_set::all;
+    party_id party = {};
+    /// The action for a waiting search that make_room_for() removes. It may be null only if that never
+    /// happens.
+    action displace = {};
   };
   /// Returns the parts that a change would touch if it were made now.
   using changed_parts = std::function<part_set()>;
@@ -69,6 +78,9 @@ public:
   /// Returns the number of searches that wait to begin, or to begin again.
   std::size_t waiting() const { return waiting_.size() + repeats_.size(); }
   bool full() const { return waiting() >= waiting_max; }
+  /// Returns whether a search of this party may be added. If the gate is full, that takes the place of the
+  /// newest waiting search of a party with more of them, whose search::displace becomes due.
+  bool make_room_for(party_id party);
   /// Queues a search. After close() it is dropped without any action.
   /// Precondition: not full().
   void add_search(search one);
@@ -134,6 +146,8 @@ private:
     bool passes = false; ///< it came after a change of its parts that waits
     std::size_t turns = 1;
     std::function<void(bool)> answer = {}; ///< set while it waits for a turn; null: it has one
+    std::uint64_t resumed = 0;             ///< the larger, the later it was last given a further turn
+    bool is_ousted = false;                ///< it gives up its room for the search of another party
   };
   /// What the earlier changes mean for a search: none concerns it, it may pass them, or it has to wait.
   enum class way : std::uint8_t { free, passes, blocked };
@@ -157,14 +171,19 @@ private:
   /// Returns how the waiting changes before arrival `number` affect a search or change of these parts. A
   /// writer of the parts always blocks it.
   way way_of(arrival number, const part_set& parts) const;
-  /// Opens the first search of `from` that may begin. A search that begins again as a slow one passes no
-  /// change, whenever that has come.
-  action begin_one(std::deque<waiting_search>& from, kind as);
+  /// Returns the parts of a waiting search and its way, or nothing if it may not begin now. A search that
+  /// begins again as a slow one passes no change, whenever that has come.
+  std::optional<std::pair<part_set, way>> beginning_of(const waiting_search& one, kind as) const;
+  /// Opens the first search of `from` that may begin, and whose party has at most so many slow searches.
+  action begin_one(std::deque<waiting_search>& from, kind as, std::size_t slow_max = SIZE_MAX);
+  /// Opens a search that waits to begin again, of the party with the fewest slow ones. If there is no room,
+  /// it may make a paused search of the party with the most give up.
+  action share_slow_room();
   /// Returns false for a search that passes a change and has used up its turns or is blocked by now. Returns
   /// true for all other readers.
   bool may_go_on(const open_reader& one) const;
-  /// Answers the first paused search that need not stay paused for a rearrangement. That takes a free thread,
-  /// except that one slow search may always run.
+  /// Answers the first paused search that need not stay paused for a rearrangement, of the party that has
+  /// waited longest for a turn. That takes a free thread, except that one slow search may always run.
   action resume_search();
   /// Answers the first paused saver, unless a writer or a change of its parts comes first. A job that is no
   /// longer wanted is refused without regard to changes.
@@ -174,10 +193,11 @@ private:
   bool has_slow_room() const { return slow_ < threads_ * slow_per_thread; }
 
   std::size_t threads_;
-  std::uint64_t last_ = 0; ///< the last number given to an arrival or a reader
+  std::uint64_t last_ = 0; ///< the last number given to an arrival, a reader or a turn
   std::map<reader, open_reader> readers_;
   std::size_t quick_ = 0; ///< the number of open readers of kind::quick
   std::size_t slow_ = 0;  ///< the same for kind::slow, paused ones included
+  fair_shares<reader> slow_shares_;
   std::deque<reader> paused_searches_;
   std::deque<reader> paused_savers_;
   std::deque<waiting_search> waiting_;

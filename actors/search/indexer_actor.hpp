@@ -44,7 +44,7 @@ struct indexer_options {
   embedding_model model;
   std::vector<model_worker> named_models = {}; ///< likewise, for collections
   std::string model_advice = {};               ///< It ends the refusal of a search that lacks a model.
-  std::uint64_t seed = 1;                      ///< of the graph; also the incarnation in cursors
+  std::uint64_t seed = 1;                      ///< of the graph; also of the numbers in cursors
   std::size_t pull_changes = 8'192;            ///< that one request fetches
   std::size_t scan_bytes = 256 * 1024;         ///< of the values in one portion of a scan
   /// Of the changes that one step indexes. If more of a collection wait, the index worker takes them.

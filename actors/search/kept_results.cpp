@@ -21,47 +21,45 @@ std::size_t cost(const std::vector<search_hit>& hits) {
 
 } // namespace
 
-void kept_results::use(entry& e, std::int64_t now_ms) {
-  e.used = ++uses_;
-  e.expiry = {now_ms, keep_ms};
+std::uint64_t kept_results::drawn(std::uint64_t place) const {
+  fingerprint print;
+  print.number(seed_);
+  print.number(place);
+  return print.value();
 }
 
 std::uint64_t kept_results::add(entry e, std::int64_t now_ms, std::size_t room) {
-  use(e, now_ms);
-  e.bytes = 256 + cost(e.hits) + list_bytes(e.request);
-  bytes_ += e.bytes;
-  entries_.emplace(++last_, std::move(e));
-  // The newest entry stays, however large: the client is about to get a cursor to it.
-  while (entries_.size() > 1 && (entries_.size() > entries_max || bytes_ > room))
-    drop_oldest();
-  return last_;
-}
-
-void kept_results::drop_oldest() {
-  auto newest = std::prev(entries_.end());
-  auto oldest = std::min_element(entries_.begin(), newest,
-                                 [](auto& a, auto& b) { return a.second.used < b.second.used; });
-  bytes_ -= oldest->second.bytes;
-  entries_.erase(oldest);
+  const auto number = drawn(++last_);
+  e.expiry = {now_ms, keep_ms};
+  bytes_.add(e.party, number, std::max(entry_bytes_min, cost(e.hits) + list_bytes(e.request)));
+  entries_.emplace(number, std::move(e));
+  while (bytes_.weight() > room) {
+    const auto oldest = bytes_.oldest_of_greediest().value();
+    if (oldest == number) break; // The client is about to get a cursor to it.
+    bytes_.remove(oldest);
+    entries_.erase(oldest);
+  }
+  return number;
 }
 
 kept_results::entry* kept_results::find(std::uint64_t number, std::int64_t now_ms) {
   auto found = entries_.find(number);
   if (found == entries_.end()) return nullptr;
-  use(found->second, now_ms);
+  bytes_.touch(number);
+  found->second.expiry = {now_ms, keep_ms};
   return &found->second;
 }
 
 void kept_results::expire(std::int64_t now_ms) {
   erase_values_if(entries_, [&](auto& one) {
     bool over = one.second.expiry.passed(now_ms);
-    if (over) bytes_ -= one.second.bytes;
+    if (over) bytes_.remove(one.first);
     return over;
   });
 }
 
 std::string kept_results::cursor(std::uint64_t number, std::uint32_t next) const {
-  return std::to_string(incarnation_) + "-" + std::to_string(number) + "-" + std::to_string(next);
+  return std::to_string(drawn(0)) + "-" + std::to_string(number) + "-" + std::to_string(next);
 }
 
 std::optional<kept_results::place> kept_results::parse(std::string_view cursor) const {
@@ -77,7 +75,7 @@ std::optional<kept_results::place> kept_results::parse(std::string_view cursor) 
     if (why != std::errc{}) return std::nullopt;
     at = next;
   }
-  if (at != end || numbers[0] != incarnation_ || numbers[2] > limits::search_results_max) return std::nullopt;
+  if (at != end || numbers[0] != drawn(0) || numbers[2] > limits::search_results_max) return std::nullopt;
   return place{numbers[1], static_cast<std::uint32_t>(numbers[2])};
 }
 

@@ -4,7 +4,9 @@
 // values are shared with the key space until they are overwritten there.
 
 #include "base/deadline.hpp"
+#include "base/fair_shares.hpp"
 #include "base/ids.hpp"
+#include "command/access.hpp"
 #include "command/key_ranges.hpp"
 #include "command/limits.hpp"
 #include "command/search.hpp"
@@ -17,7 +19,8 @@
 
 namespace troupe {
 
-/// Bounded by count, bytes and time; the least recently used results are dropped first. Used by one actor.
+/// Bounded by bytes and time. The party that holds the most bytes loses its least recently used results
+/// first. Used by one actor.
 class kept_results {
 public:
   /// The results of one search.
@@ -27,14 +30,13 @@ public:
     std::uint64_t total = 0;
     revision_t indexed;       ///< of the text index when the search ran
     revision_t vectors;       ///< of the vector index
-    user_id user = {};        ///< who searched
-    key_ranges readable = {}; ///< for that user then
+    party_id party = {};      ///< who searched
+    key_ranges readable = {}; ///< for that party then
     bool counts_cut = false;
     bool text_fallback = false;
     index_t collections = {}; ///< their version then
-    std::uint64_t used = 0;   ///< the larger, the later it was last used
+    principal reader = {};    ///< who read the last page; the results end with its signed token
     deadline expiry = {};     ///< of results that are not used again
-    std::size_t bytes = 0;
 
     /// Returns whether there are more results than a search can keep.
     bool is_cut() const {
@@ -43,14 +45,16 @@ public:
     }
   };
 
-  static constexpr std::size_t entries_max = 64;
+  /// The least that an entry counts, which bounds their number.
+  static constexpr std::size_t entry_bytes_min = 4'096;
   static constexpr std::size_t bytes_max = 64 * 1024 * 1024;
   static constexpr std::int64_t keep_ms = 60'000;
 
-  /// `incarnation` tells the cursors of this process from those of other processes and earlier ones.
-  explicit kept_results(std::uint64_t incarnation) : incarnation_(incarnation) {}
+  /// `seed` differs from that of other processes and earlier ones, so that their cursors are told apart.
+  explicit kept_results(std::uint64_t seed) : seed_(seed) {}
 
-  /// Returns the number of the entry. `room`: for all entries.
+  /// Returns the number of the entry, which tells nothing about other entries. `room`: for all entries. The
+  /// new one may exceed it, and is then the first to go.
   std::uint64_t add(entry e, std::int64_t now_ms, std::size_t room = bytes_max);
   entry* find(std::uint64_t number, std::int64_t now_ms);
   void expire(std::int64_t now_ms);
@@ -65,13 +69,13 @@ public:
   std::optional<place> parse(std::string_view cursor) const;
 
 private:
-  void use(entry& e, std::int64_t now_ms);
-  void drop_oldest();
+  /// Returns the number with this place in a sequence that cannot be told from random ones. The first is in
+  /// all cursors of this process.
+  std::uint64_t drawn(std::uint64_t place) const;
 
-  std::uint64_t incarnation_;
+  std::uint64_t seed_;
   std::uint64_t last_ = 0;
-  std::uint64_t uses_ = 0;
-  std::size_t bytes_ = 0;
+  fair_shares<std::uint64_t> bytes_;
   std::map<std::uint64_t, entry> entries_;
 };
 

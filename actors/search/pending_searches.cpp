@@ -20,7 +20,7 @@ bool pending_searches::fresh(waiting& w, const index_progress& now, const collec
   if (now.applied < w.index || now.indexed < w.search.request.min_revision) return false;
   if (!w.search.request.wait_vectors || w.search.lacks_vectors) return true;
   if (!w.vectors_wanted) w.vectors_wanted = now.indexed;
-  const auto* rights = access.rights_of(w.search.caller);
+  const auto rights = access.rights_of(w.search.caller);
   return !rights ||
          now.vectors_for(w.search.request, collections, *rights->read.merged()) >= *w.vectors_wanted;
 }

@@ -54,7 +54,7 @@ bool query_embedding::refuse_if_model_changed(const running_search& s) const {
 }
 
 search::model_choice query_embedding::model_for(const routed_search& s, std::size_t number) const {
-  const auto* rights = access_.rights_of(s.caller);
+  const auto rights = access_.rights_of(s.caller);
   const auto readable = rights ? context_.readable_by(*rights) : granted_keys{}.merged();
   auto choice = search::model_for(context_.index(), search_at(s.request, number), readable.get());
   if (rights == nullptr) choice.meets_no_vector = false;

@@ -38,7 +38,7 @@ void search_answers::refuse_overload(const routed_search& s, std::string why,
   send(s, refusal{refusal_kind::overloaded, retry_after_ms, std::move(why)});
 }
 
-const storage::access_rights* search_answers::rights_for(const routed_search& s) const {
+std::shared_ptr<const storage::access_rights> search_answers::rights_for(const routed_search& s) const {
   auto why = authorize(access_, s.caller, s.request);
   if (!why && s.request.matches_from) why = authorize_change(access_, context_.index(), s);
   if (!why) return access_.rights_of(s.caller);

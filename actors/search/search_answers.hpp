@@ -22,7 +22,7 @@ public:
   /// Returns the permissions of the caller. If they do not allow the search, refuses it and returns null. A
   /// search with search_request::matches_from, which lists the keys for a change by filter, also needs the
   /// permission to delete its whole range.
-  const storage::access_rights* rights_for(const routed_search& s) const;
+  std::shared_ptr<const storage::access_rights> rights_for(const routed_search& s) const;
 
 private:
   indexer_context& context_;

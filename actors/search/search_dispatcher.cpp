@@ -33,13 +33,21 @@ bool search_dispatcher::is_overdue(routed_search& s) const {
   return true;
 }
 
+std::int64_t search_dispatcher::unix_ms() const {
+  return options_.unix_ms ? options_.unix_ms() : context_.time();
+}
+
 void search_dispatcher::accept(search_batch& batch) {
   if (options_.own_tick_ms != 0) context_.note_time(context_.time()); // the last tick may be a second old
   follower_.note_access(batch.access);
-  const auto unix_ms = options_.unix_ms ? options_.unix_ms() : context_.time();
+  const auto now_ms = unix_ms();
   for (auto& s : batch.searches) {
-    for (std::size_t i = 0; i < search_count(s.request); ++i)
-      if (auto& now_ms = search_at(s.request, i).now_ms; now_ms == 0) now_ms = unix_ms;
+    for (std::size_t i = 0; i < search_count(s.request); ++i) {
+      auto& one = search_at(s.request, i);
+      if (one.now_ms == 0) one.now_ms = now_ms;
+      one.token_filter = s.caller.filter();
+    }
+    if (s.listing) s.listing->token_filter = s.caller.filter();
     if (auto problem = s.listing ? std::nullopt : check_search(s.request))
       answers_.fail(s, std::move(*problem));
     else if (!s.request.cursor.empty())
@@ -127,7 +135,7 @@ bool search_dispatcher::waits_for_rebuild(const routed_search& s) const {
   const auto& index = context_.index();
   if (index.settled()) return false;
   const bool is_stale = s.request.freshness == consistency::stale && !s.request.min_revision;
-  const auto* rights = follower_.access().rights_of(s.caller);
+  const auto rights = follower_.access().rights_of(s.caller);
   if (rights == nullptr) return false;
   const auto readable = context_.readable_by(*rights);
   for (std::size_t i = 0; i < search_count(s.request); ++i)
@@ -146,8 +154,12 @@ void search_dispatcher::send_listing(const routed_search& s, collection_listing 
 }
 
 void search_dispatcher::queue(const search_ptr& s, std::optional<std::size_t> mistyped_of) {
-  if (context_.gate().full())
-    return answers_.refuse_overload(s->asked, "too many slow searches are queued", 200);
+  const auto refuse = [this, s] {
+    answers_.refuse_overload(s->asked, "too many slow searches are queued", 200);
+  };
+  const auto rights = follower_.access().rights_of(s->asked.caller);
+  const auto party = rights ? rights->party() : party_id{};
+  if (!context_.gate().make_room_for(party)) return refuse();
   const auto meeting = std::make_shared<index_backlog::meeting>();
   const auto begin_job = [this, s, mistyped_of, meeting](index_gate::reader reader, bool is_slow) {
     // Keys that were lost meanwhile seem to have gone back.
@@ -162,7 +174,8 @@ void search_dispatcher::queue(const search_ptr& s, std::optional<std::size_t> mi
   context_.gate().add_search(
       {begin_job, [this, asked] { return !asked->due.passed(context_.time()); },
        [this, s] { is_overdue(s->asked); },
-       [this, asked, kept = meeting.get()] { return freshness_.parts_if_whole(*asked, *kept); }});
+       [this, asked, kept = meeting.get()] { return freshness_.parts_if_whole(*asked, *kept); }, party,
+       refuse});
   context_.run_gate();
   want_tick();
 }
@@ -210,10 +223,10 @@ bool search_dispatcher::prepare_listing(const routed_search& s, search_job& job)
 }
 
 bool search_dispatcher::prepare_search(running_search& s, search_job& job) {
-  const auto* rights = answers_.rights_for(s.asked);
+  const auto rights = answers_.rights_for(s.asked);
   if (!rights || !may_search(s)) return false;
   if (s.asked.request.cursor.empty()) return true;
-  job.page = page_of(s.asked.request, *rights);
+  job.page = page_of(s.asked, *rights);
   if (!job.page)
     answers_.fail(s.asked, failed_search(search_outcome::cursor_gone,
                                          "this cursor has expired, or belongs to another node"));
@@ -228,10 +241,10 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
   auto& asked = s->asked;
   if (is_overdue(asked) || !(asked.listing ? prepare_listing(asked, job) : prepare_search(*s, job)))
     return false;
-  const auto& rights = *follower_.access().rights_of(asked.caller);
-  job.readable = *context_.readable_by(rights);
+  const auto rights = follower_.access().rights_of(asked.caller);
+  job.readable = *context_.readable_by(*rights);
   job.collections = job.index->table();
-  auto then = [this, s, reader = job.reader, mistyped_of = job.mistyped_of, user = rights.user,
+  auto then = [this, s, reader = job.reader, mistyped_of = job.mistyped_of, party = rights->party(),
                readable = asked.request.paged ? job.readable : key_ranges{}](search_job_end& end) {
     if (end.gave_up && !is_overdue(s->asked)) {
       context_.gate().repeat(reader);
@@ -239,7 +252,7 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
       return want_tick();
     }
     if (end.listing) send_listing(s->asked, *std::move(end.listing));
-    if (end.page) send_page(s->asked, user, readable, end);
+    if (end.page) send_page(s->asked, party, readable, end);
     if (mistyped_of && !end.gave_up) queries_.embed(s, *mistyped_of, std::move(end.mistyped));
     context_.gate().end(reader);
     context_.run_gate();
@@ -249,11 +262,18 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
   return true;
 }
 
-std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const search_request& request,
+std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const routed_search& s,
                                                                       const storage::access_rights& rights) {
+  const auto& request = s.request;
   const auto place = kept_.parse(request.cursor);
-  const auto* kept = place ? kept_.find(place->number, context_.now_ms()) : nullptr;
-  if (!kept || kept->user != rights.user || kept->readable != *context_.readable_by(rights)) return nullptr;
+  auto* kept = place ? kept_.find(place->number, context_.now_ms()) : nullptr;
+  if (!kept || kept->party != rights.party() || kept->readable != *context_.readable_by(rights) ||
+      kept->reader.filter() != s.caller.filter())
+    return nullptr;
+  if (const auto& token = kept->reader.token;
+      token && (token->claims.expires_ms <= unix_ms() || !follower_.access().rights_of(kept->reader)))
+    return nullptr;
+  kept->reader = s.caller;
   kept_results::entry page{kept->request, {}, kept->total, kept->indexed, kept->vectors};
   page.counts_cut = kept->counts_cut;
   page.text_fallback = kept->text_fallback;
@@ -266,14 +286,14 @@ std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const sear
   return std::make_shared<const kept_results::entry>(std::move(page));
 }
 
-void search_dispatcher::send_page(const routed_search& s, user_id user, key_ranges readable,
+void search_dispatcher::send_page(const routed_search& s, party_id party, key_ranges readable,
                                   search_job_end& end) {
   auto& page = *end.page;
   auto place = kept_.parse(s.request.cursor);
   if (!place)
     place = {kept_.add({s.request, std::move(end.all_hits), page.total, page.indexed_revision,
-                        page.vector_revision, user, std::move(readable), page.counts_cut, page.text_fallback,
-                        context_.index().table().version()},
+                        page.vector_revision, party, std::move(readable), page.counts_cut, page.text_fallback,
+                        context_.index().table().version(), s.caller},
                        context_.now_ms(), options_.memory->cache_room(kept_results::bytes_max)),
              s.request.offset};
   // Results that were pushed out meanwhile, or go on beyond the limit, still get a cursor that says so.

@@ -36,6 +36,7 @@ public:
 private:
   using search_ptr = std::shared_ptr<running_search>;
 
+  std::int64_t unix_ms() const;
   /// Refuses the search and returns true if the indexes are given up for lack of memory.
   bool lacks_memory(const routed_search& s) const;
   /// Refuses the search as timed out and returns true if its deadline has passed.
@@ -81,15 +82,15 @@ private:
   /// before; it fails instead if too many wait or the index was started over. A cursor is never put back.
   bool may_search(running_search& s);
   /// Returns the kept results for the request's cursor, with only the hits of the next page. Returns null if
-  /// the cursor is unknown or expired, if it was made for another user or other readable keys, or if the
-  /// passages of a hit refer to embedded fields that have changed since. Any use of a known cursor restarts
-  /// the time for which its results are kept.
-  std::shared_ptr<const kept_results::entry> page_of(const search_request& request,
+  /// the cursor is unknown or expired, if it was made for another party or other readable values, if the
+  /// signed token that read the last page has ended, or if the passages of a hit refer to embedded fields
+  /// that have changed since. Any use of a known cursor restarts the time for which its results are kept.
+  std::shared_ptr<const kept_results::entry> page_of(const routed_search& s,
                                                      const storage::access_rights& rights);
-  /// Sends a page, with a cursor if more hits follow. After a first page, keeps all hits for this user and
+  /// Sends a page, with a cursor if more hits follow. After a first page, keeps all hits for this party and
   /// these readable keys. If the hits were evicted meanwhile, the page still gets a cursor, whose use then
   /// fails. Precondition: `end` has a page.
-  void send_page(const routed_search& s, user_id user, key_ranges readable, search_job_end& end);
+  void send_page(const routed_search& s, party_id party, key_ranges readable, search_job_end& end);
 
   indexer_context& context_;
   const indexer_options& options_;

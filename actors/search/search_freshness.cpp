@@ -7,7 +7,7 @@
 namespace troupe {
 
 key_ranges search_freshness::keys_of(const routed_search& s) const {
-  const auto* rights = access_.rights_of(s.caller);
+  const auto rights = access_.rights_of(s.caller);
   if (rights == nullptr || s.is_probe) return {};
   const auto& index = context_.index();
   const auto readable = context_.readable_by(*rights);
@@ -31,7 +31,7 @@ index_progress search_freshness::progress_for(const routed_search& s) const {
 }
 
 search::part_set search_freshness::parts_of(const routed_search& s) const {
-  const auto* rights = access_.rights_of(s.caller);
+  const auto rights = access_.rights_of(s.caller);
   if (rights == nullptr) return {}; // It will be refused.
   const auto& index = context_.index();
   const auto readable = context_.readable_by(*rights);

@@ -6,7 +6,7 @@ namespace troupe {
 
 std::variant<query_result, refusal, renew_leases_request>
 run_lease_query(const storage::state_machine& machine, const routed_query& q, std::int64_t log_time_ms) {
-  const auto& rights = *machine.access().rights_of(q.caller);
+  const auto& rights = *machine.access().rights_of(q.caller.id);
   const bool sees_all = q.local.sees_foreign_leases;
   const auto* keys = std::get_if<lease_keys_query>(&q.request);
   const bool any_owner =

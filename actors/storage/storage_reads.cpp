@@ -64,7 +64,8 @@ void storage_reads::step() {
 }
 
 void storage_reads::begin_or_queue(routed_query q, storage::work_budget& turn) {
-  const bool is_short = q.is_renewal || (!q.read_only && is_get_of_newest(q.request));
+  const bool is_short =
+      q.is_renewal || (!q.read_only && is_get_of_newest(q.request) && q.caller.filter().empty());
   if (is_short || !turn.is_used_up()) return begin(std::move(q), turn);
   unbegun_.push_back(std::move(q));
 }
@@ -75,15 +76,23 @@ void storage_reads::begin(routed_query q, storage::work_budget& turn) try {
     storage::long_read progress{machine_, q.read_only};
     return advance({std::move(q), std::move(progress)}, turn);
   }
-  if (const auto* range = std::get_if<range_query>(&q.request)) {
+  const auto is_shown = token_tests_.of(q.caller.filter());
+  if (auto* range = std::get_if<range_query>(&q.request)) {
+    if (is_shown) range->at.reset(); // A cursor is no way to old revisions.
     const auto* pages = q.local.pages_of ? pages_.find(q.local.pages_of) : nullptr;
-    storage::long_read progress{machine_, *range, log_time_ms_, pages};
+    storage::long_read progress{machine_, *range, log_time_ms_, pages, is_shown};
     return advance({std::move(q), std::move(progress)}, turn);
   }
   // The other listings bound their pages themselves.
   turn.spend(is_get_of_newest(q.request) ? storage::work::of_lookup : options_.read_work);
   if (asks_for_leases(q.request)) return answer_leases(q);
   auto found = machine_.run(q.request, log_time_ms_);
+  // Of these reads, a caller with a filter may only get one key.
+  if (is_shown && !found.items.empty() && !is_shown(found.items.front(), turn)) {
+    found.items.clear();
+    found.ends.clear();
+    found.vectors.clear();
+  }
   finish(std::move(q), std::move(found));
 } catch (const unreadable_value& why) {
   answers_.refuse(q.sink, q.id, refusal_for(why));

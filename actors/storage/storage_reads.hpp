@@ -8,6 +8,7 @@
 #include "actors/refusal_audit.hpp"
 #include "actors/storage/paged_reads.hpp"
 #include "actors/storage/storage_options.hpp"
+#include "actors/storage/token_tests.hpp"
 #include "actors/storage/waiting_reads.hpp"
 #include "storage/state/long_read.hpp"
 
@@ -60,7 +61,7 @@ private:
   /// Returns the budget of one turn: read_steps times read_work.
   storage::work_budget new_turn() const;
   /// Begins the read, or queues it if the turn has no work left. Renewals, and reads of one key at the newest
-  /// revision, always begin.
+  /// revision without a token's filter, always begin.
   void begin_or_queue(routed_query q, storage::work_budget& turn);
   /// Checks the permissions and runs the read: a range or a transaction for its first step, and any other
   /// read to its end. Refuses the read if it needs a value on disk that cannot be read.
@@ -89,6 +90,7 @@ private:
   const storage::state_machine& machine_;
   answer_collector& answers_;
   outbox out_;
+  token_tests token_tests_;
   waiting_reads waiting_;
   std::deque<routed_query> unbegun_; ///< The turn in which they came had no work left for them.
   std::deque<begun_read> begun_;     ///< These need further steps, and take turns.

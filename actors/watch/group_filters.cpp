@@ -4,6 +4,27 @@
 
 namespace troupe {
 
+namespace {
+
+key_event::match match_of(bool before, bool now) {
+  using enum key_event::match;
+  if (before) return now ? changes : ends;
+  return now ? begins : none;
+}
+
+} // namespace
+
+key_event::match match_of_both(key_event::match a, key_event::match b) {
+  using enum key_event::match;
+  if (a == changes) return b;
+  return b == changes || a == b ? a : none;
+}
+
+key_event::match group_filters::match_of_token(const search::query_node& filter, const key_event& e) {
+  return match_of(e.before && of_tokens_.matches(filter, *e.before),
+                  e.what == key_event::kind::put && of_tokens_.matches(filter, e.now));
+}
+
 result<group_filter> group_filters::parse(const std::string& text) {
   auto parsed = filters_.parse(text);
   if (!parsed) return parsed.error();
@@ -25,10 +46,7 @@ key_event::match group_filters::match(const group_filter& filter, revision_t rev
     if (!group.filter || revision < group.filter->first_wanted) return;
     const bool now = e.what == key_event::kind::put && filters_.matches(group.filter->parsed, e.now);
     const bool before = e.before && filters_.matches(group.filter->parsed, *e.before);
-    if (now || before)
-      found.matches.emplace_back(group.filter->number, !before ? key_event::match::begins
-                                                       : now   ? key_event::match::changes
-                                                               : key_event::match::ends);
+    if (now || before) found.matches.emplace_back(group.filter->number, match_of(before, now));
   });
   std::ranges::sort(found.matches);
   const auto own = found.of(filter.number);

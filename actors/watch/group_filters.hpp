@@ -13,6 +13,9 @@ struct group_filter {
   std::uint64_t number = 0;            ///< its number in filter_verdicts; 0 before want_from()
 };
 
+/// Returns how an event matches two filters together.
+key_event::match match_of_both(key_event::match a, key_event::match b);
+
 /// Matches events against the filters of all groups of a watch_table, and analyses each value once for all of
 /// them. Does no I/O, and is not thread-safe.
 class group_filters {
@@ -39,6 +42,11 @@ public:
   key_event::match match(const group_filter& filter, revision_t revision, const key_event& e,
                          std::size_t kept_bytes_max);
 
+  /// Parses the filter of a signed token.
+  result<search::query_node> parse_of_token(std::string_view text) { return of_tokens_.parse(text); }
+  /// Returns what match() does, for such a filter. It is quick if the last call was for the same event.
+  key_event::match match_of_token(const search::query_node& filter, const key_event& e);
+
   /// Analyses values by these collections from now on, and forgets all verdicts, if the table is newer than
   /// the last one. Returns whether it is.
   bool use(const collection_table& collections);
@@ -48,6 +56,7 @@ public:
 
 private:
   search::watch_filters filters_;
+  search::value_filter of_tokens_ = search::value_filter::for_tokens();
   const watch_ranges& groups_;
   filter_verdicts verdicts_;
   std::uint64_t last_number_ = 0;

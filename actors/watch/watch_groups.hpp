@@ -19,6 +19,7 @@ struct watch_selection {
   std::string filter;
   bool values = true;
   bool previous = false;
+  std::string token_filter = {}; ///< of the caller's signed token; values that fail it count as absent
 
   friend auto operator<=>(const watch_selection&, const watch_selection&) = default;
 };

@@ -91,7 +91,7 @@ void finish_turn(watch_hub_pointer self) {
 void add(watch_hub_state& s, const routed_watch& w) {
   if (auto why = authorize_range(s.access, w.caller, w.request.start, w.request.end))
     s.answers.refuse(w.sink, w.id, *std::move(why));
-  else if (!s.table->add(w))
+  else if (!s.table->add(w, s.access.rights_of(w.caller)->party()))
     s.answers.refuse(w.sink, w.id, overloaded());
 }
 

@@ -31,7 +31,8 @@ std::size_t bytes_of(const revision_events& events) {
 
 std::size_t bytes_of(const watch_selection& what) {
   // A filter is a tree with a node for each word.
-  return 1024 + 2 * (what.start.size() + what.end.size()) + 32 * what.filter.size();
+  return 1024 + 2 * (what.start.size() + what.end.size()) +
+         32 * (what.filter.size() + what.token_filter.size());
 }
 
 std::size_t value_bytes_of(const revision_events& events) {
@@ -59,6 +60,15 @@ bool has(const watch_selection& what, std::string_view key) {
   return key >= what.start && (what.end.empty() || key < what.end);
 }
 
+/// Leaves of an event what a token shows whose filter it matches so. A value that leaves the filter seems
+/// deleted.
+void confine(key_event& e, key_event::match by_token) {
+  if (by_token == key_event::match::begins) e.before.reset();
+  if (by_token != key_event::match::ends || e.what != key_event::kind::put) return;
+  e.what = key_event::kind::deleted;
+  e.now.key = std::exchange(e.now, {}).key;
+}
+
 watch_result no_events(revision_t upto) {
   return {watch_outcome::ok, upto, {}, {}};
 }
@@ -73,16 +83,21 @@ void reschedule(watch_group::agenda& agenda, watch_group& group, std::int64_t at
 
 /// Collects an event as the watches of a group see it, if it concerns them.
 void watch_table::match(watch_group& group, revision_t revision, const key_event& e) {
+  auto by_token = key_event::match::changes;
+  if (group.token_filter && !e.before_is_gone) by_token = filters_.match_of_token(*group.token_filter, e);
+  if (by_token == key_event::match::none) return;
   auto matching = key_event::match::none;
   if (group.filter && !e.before_is_gone) {
-    matching = filters_.match(*group.filter, revision, e, limits_.recent_bytes_max / 2);
+    matching =
+        match_of_both(by_token, filters_.match(*group.filter, revision, e, limits_.recent_bytes_max / 2));
     if (matching == key_event::match::none) return;
   }
   if (group.matched.empty() || group.matched.back().revision != revision)
     group.matched.push_back({revision, {}});
   auto& seen = group.matched.back().changes.emplace_back(
       key_event{e.what, matching, e.now, group.what->previous ? e.before : std::nullopt, e.position});
-  seen.before_is_gone = e.before_is_gone && (group.filter || group.what->previous);
+  seen.before_is_gone = e.before_is_gone && (group.filter || group.token_filter || group.what->previous);
+  confine(seen, by_token);
   const auto copied = sizeof e + 2 * e.now.key.size(); // values are shared
   step_copies_ += copied;
   page_copies_ += copied;
@@ -129,17 +144,38 @@ watch_result watch_table::keep_page(watch_group& group, revision_t from, revisio
   return page;
 }
 
-/// Fails if the filter is wrong.
-result<watch_group*> watch_table::make_group(watch_selection what) {
+/// The watches of a group that has to go are answered without events, and are judged anew when they ask
+/// again.
+bool watch_table::make_room_for(party_id party, std::size_t bytes) {
+  while (group_bytes_.weight() + bytes > limits_.group_bytes_max) {
+    auto* group = group_bytes_.victim_for(party, bytes).value_or(nullptr);
+    if (group == nullptr) return false;
+    if (group->watches > 0)
+      remove_if([&](const watch_selection& what, const waiting_watch& watch) {
+        if (&what == group->what) answer_(watch, no_events(watch.from - 1));
+        return &what == group->what;
+      });
+    forget(*group);
+  }
+  return true;
+}
+
+/// Fails if a filter is wrong.
+result<watch_group*> watch_table::make_group(watch_selection what, party_id party) {
   watch_group made;
+  if (!what.token_filter.empty()) {
+    auto filter = filters_.parse_of_token(what.token_filter);
+    if (!filter) return filter.error();
+    made.token_filter = std::move(*filter);
+  }
   if (!what.filter.empty()) {
     auto filter = filters_.parse(what.filter);
     if (!filter) return filter.error();
     made.filter = std::move(*filter);
   }
-  group_bytes_ += bytes_of(what);
   auto& [selection, group] = *groups_.emplace(std::move(what), std::move(made)).first;
   group.what = &selection;
+  group_bytes_.add(party, &group, bytes_of(selection));
   group.known_after = skipped_upto_;
   group.next_look = agenda_.emplace(now_ms_, &group);
   ranges_.insert(selection, &group);
@@ -148,12 +184,12 @@ result<watch_group*> watch_table::make_group(watch_selection what) {
   return &group;
 }
 
-bool watch_table::add(const routed_watch& w) {
+bool watch_table::add(const routed_watch& w, party_id party) {
   if (size_ >= limits_.watches_max) return false;
   auto& r = w.request;
-  watch_selection what{r.start, r.end, r.filter, r.values, r.previous};
+  watch_selection what{r.start, r.end, r.filter, r.values, r.previous, std::string{w.caller.filter()}};
   const auto known = groups_.find(what);
-  if (known == groups_.end() && group_bytes_ + bytes_of(what) > limits_.group_bytes_max) return false;
+  if (known == groups_.end() && !make_room_for(party, bytes_of(what))) return false;
   // The first revision is 1.
   waiting_watch watch{w.sink,          w.id, std::max(*r.from, revision_t{1}), w.due, r.wait, w.caller,
                       w.without_leader};
@@ -166,7 +202,7 @@ bool watch_table::add(const routed_watch& w) {
     if (const auto checked = filters_.check_fields(r.filter, {r.start, r.end}); !checked)
       return refuse(checked.error());
   const auto group =
-      known == groups_.end() ? make_group(std::move(what)) : result<watch_group*>{&known->second};
+      known == groups_.end() ? make_group(std::move(what), party) : result<watch_group*>{&known->second};
   if (!group) return refuse(group.error());
   if (auto& filter = (*group)->filter) filters_.want_from(*filter, watch.from);
   ++size_;
@@ -402,7 +438,7 @@ void watch_table::look_at(watch_group& group) {
   if (group.watches > 0) return reschedule(agenda_, group, next_ms);
   // While the group is there its events are kept, for a watcher that pauses between two requests.
   const auto idle_ms = group.used_ms + limits_.idle_ms + 1;
-  if (now_ms_ < idle_ms && group_bytes_ <= limits_.group_bytes_max / 2)
+  if (now_ms_ < idle_ms && group_bytes_.weight() <= limits_.group_bytes_max / 2)
     return reschedule(agenda_, group, idle_ms);
   forget(group);
 }
@@ -410,7 +446,7 @@ void watch_table::look_at(watch_group& group) {
 void watch_table::forget(watch_group& group) {
   agenda_.erase(group.next_look);
   ranges_.erase(*group.what, &group);
-  group_bytes_ -= bytes_of(*group.what);
+  group_bytes_.remove(&group);
   groups_.erase(groups_.find(*group.what));
   if (!list_keys_) list_keys_ = deadline{now_ms_, limits_.idle_ms};
 }

@@ -6,6 +6,7 @@
 #include "actors/messages/watch_hub_messages.hpp"
 #include "actors/watch/group_filters.hpp"
 #include "actors/watch/watch_groups.hpp"
+#include "base/fair_shares.hpp"
 #include "storage/state/change.hpp"
 
 #include <cstdint>
@@ -19,10 +20,12 @@
 namespace troupe {
 
 struct watch_limits {
-  std::size_t watches_max = 100'000;
+  /// More than the front end has open, which shares its watches fairly.
+  std::size_t watches_max = 131'072;
   /// Events that are kept for watchers between two requests, with their values.
   std::size_t recent_bytes_max = 64u << 20;
-  /// Estimated memory of all groups: their keys and filters.
+  /// Estimated memory of all groups: their keys and filters. A group counts for the party that has made it,
+  /// and the greediest party loses groups first.
   std::size_t group_bytes_max = 256u << 20;
   /// Recent events that are read for one watch before it is the turn of others. An answer ends after the
   /// revision that reaches it.
@@ -43,7 +46,7 @@ struct waiting_watch {
   revision_t from; ///< the first revision that was not looked at yet
   deadline due;
   bool wait = true;
-  caller_id caller = anonymous_caller;
+  principal caller = {};
   bool without_leader = false; ///< as in local_options
 };
 
@@ -59,6 +62,7 @@ struct watch_group {
   static constexpr std::size_t pages_max = 8;
 
   std::optional<group_filter> filter;
+  std::optional<search::query_node> token_filter;
   std::size_t watches = 0;            ///< that are not answered yet
   std::vector<waiting_watch> waiting; ///< they have seen everything up to the newest event
   std::deque<page> pages;             ///< the newest last
@@ -80,7 +84,7 @@ public:
 
   /// Answers the watch at once or later. False: a limit is reached, and it will not. Precondition: its `from`
   /// is known.
-  [[nodiscard]] bool add(const routed_watch& w);
+  [[nodiscard]] bool add(const routed_watch& w, party_id party = {});
   std::size_t size() const { return size_; }
   /// How many values it has analysed for filters.
   std::uint64_t analysed() const { return filters_.analysed(); }
@@ -122,7 +126,8 @@ private:
     waiting_watch watch;
   };
 
-  result<watch_group*> make_group(watch_selection what);
+  bool make_room_for(party_id party, std::size_t bytes);
+  result<watch_group*> make_group(watch_selection what, party_id party);
   void place(watch_group& group, waiting_watch watch);
   void answer(watch_group& group, const waiting_watch& watch, watch_result result);
   bool answer_from_page(watch_group& group, const waiting_watch& watch);
@@ -150,7 +155,7 @@ private:
   std::optional<deadline> list_keys_; ///< when watched_keys_ is made anew
   std::deque<late_watch> late_;       ///< need events that are not in recent_
   std::deque<late_watch> behind_;     ///< have not read all of recent_ yet
-  std::size_t group_bytes_ = 0;
+  fair_shares<watch_group*> group_bytes_;
   std::size_t step_copies_ = 0; ///< bytes, since events were last given or catch_up() was called
   std::size_t page_copies_ = 0; ///< bytes, since all pages were last dropped
   std::size_t size_ = 0;        ///< of all watches

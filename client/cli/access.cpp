@@ -48,13 +48,6 @@ exit_code wrong_argument(const cli_options& o, const error& why) {
   return say(o, {failure_kind::invalid, why.detail});
 }
 
-exit_code change_access(const cli_options& o, access_change change, const std::string& text = "done",
-                        std::string_view json = net::access_changed_document) {
-  const auto done = client{o.endpoints, o.client}.change_access(std::move(change));
-  if (!done) return say(o, done.error());
-  return show_change(o, (o.json_output ? std::string{json} : text) + "\n");
-}
-
 exit_code run_role_put(const cli_options& o, const access_arguments& a) {
   access_role role{a.name, a.read, a.write};
   for (auto& [start, end] : a.read_ranges)
@@ -148,6 +141,13 @@ exit_code run_listing(const cli_options& o, const access_arguments&) {
 
 } // namespace
 
+exit_code change_access(const cli_options& o, access_change change, const std::string& text,
+                        std::string_view json) {
+  const auto done = client{o.endpoints, o.client}.change_access(std::move(change));
+  if (!done) return say(o, done.error());
+  return show_change(o, (o.json_output ? std::string{json} : text) + "\n");
+}
+
 result<std::string> read_token(const std::string& file) {
   if (!file.empty()) return secret_in(file, files::read_token);
   const char* variable = std::getenv("TROUPE_TOKEN");
@@ -213,7 +213,7 @@ void add_access_commands(CLI::App& app, cli_actions& actions) {
       ->add_option("--password-file", a->password_file,
                    "read the password from the first line of this file; - is standard input")
       ->check(filled);
-  add(user, "remove", "NAME", "remove a user and its tokens", run_removal<remove_user>);
+  add(user, "remove", "NAME", "remove a user, its tokens and its signing keys", run_removal<remove_user>);
   add(user, "list", nullptr, "list all users", run_listing<access_view::users>);
 
   auto* token = group("token", "create, revoke and list access tokens");

@@ -255,6 +255,24 @@ constexpr command_help command_helps[]{
     {"user list", nullptr, R"sh(
   # Show each user with its roles
   $ troupe user list)sh"},
+    {"signing-key", access_group, R"sh(
+  # Make a key pair
+  $ troupe signing-key generate tenants.key)sh"},
+    {"signing-key generate", nullptr, R"sh(
+  # Write backend.key and backend.key.pub
+  $ troupe signing-key generate backend.key)sh"},
+    {"signing-key add", nullptr, R"sh(
+  # Let the holder of backend.key sign tokens for the user web
+  $ troupe signing-key add web k1 backend.key.pub)sh"},
+    {"signing-key sign", nullptr, R"sh(
+  # Print a token that reads the products in stock for one hour
+  $ troupe signing-key sign web k1 backend.key --subject guest --read products/ --filter in_stock=true)sh"},
+    {"signing-key list", nullptr, R"sh(
+  # Show the keys of all users
+  $ troupe signing-key list)sh"},
+    {"signing-key remove", nullptr, R"sh(
+  # End all tokens of a key
+  $ troupe signing-key remove web k1)sh"},
     {"token", access_group, R"sh(
   # Create a token for the user web
   $ troupe token create web)sh"},

@@ -105,6 +105,7 @@ cli_actions add_commands(CLI::App& app, raw_options& raw, std::vector<std::strin
   add_maintenance_commands(app, actions);
   add_member_commands(app, actions);
   add_access_commands(app, actions);
+  add_signing_key_commands(app, actions);
   add_login_commands(app, actions);
   add_lock_command(app, std::move(exec), actions);
   add_mcp_command(app, raw, actions);

@@ -85,6 +85,7 @@ void add_verify_command(CLI::App& app, cli_actions& actions);
 void add_maintenance_commands(CLI::App& app, cli_actions& actions);
 void add_member_commands(CLI::App& app, cli_actions& actions);
 void add_access_commands(CLI::App& app, cli_actions& actions);
+void add_signing_key_commands(CLI::App& app, cli_actions& actions);
 void add_mcp_command(CLI::App& app, raw_options& raw, cli_actions& actions);
 
 } // namespace troupe::client

@@ -1,7 +1,8 @@
-// Users, roles and tokens as JSON.
+// Users, roles, tokens and signing keys as JSON.
 
 #include "base/utc_text.hpp"
 #include "formats/json/documents.hpp"
+#include "formats/json/text.hpp"
 
 namespace troupe::net {
 
@@ -34,6 +35,21 @@ void add_token_status(json_writer& out, const token_status& token) {
   out.add("created", utc_text(token.created_s)).add("expires", utc_text(token.expires_s));
 }
 
+void add_signing_key(json_writer& out, const signing_key& key) {
+  constexpr std::size_t bytes_in_line = 48;
+  std::string pem = "-----BEGIN PUBLIC KEY-----\n";
+  for (std::size_t at = 0; at < key.public_key.size(); at += bytes_in_line)
+    pem += to_base64(key.public_key.substr(at, bytes_in_line)) + '\n';
+  out.add("user", key.user).add("id", key.id).add("algorithm", to_string(key.algorithm));
+  out.add("public_key", pem + "-----END PUBLIC KEY-----\n");
+}
+
+void add_claims(json_writer& out, const token_claims& claims) {
+  out.add("subject", claims.subject).add("key_id", claims.key_id);
+  out.add("expires", utc_text(claims.expires_ms / 1'000))
+      .add("filter", claims.filter.empty() ? "*" : claims.filter);
+}
+
 void add_tags(json_writer& out, const access_listing& listing, access_view view) {
   if (view == access_view::roles) {
     for (const auto& role : listing.roles)
@@ -62,6 +78,10 @@ std::string access_document(const access_listing& listing, access_view view) {
       out.member("etags").object([&] { add_tags(out, listing, view); });
     if (own || view == access_view::tokens)
       out.objects("tokens", listing.tokens, [&](auto& one) { add_token_status(out, one); });
+    if (view == access_view::signing_keys)
+      out.objects("signing_keys", listing.signing_keys, [&](auto& one) { add_signing_key(out, one); });
+    if (listing.own_token)
+      out.member("signed_token").object([&] { add_claims(out, listing.own_token->claims); });
   });
 }
 

@@ -84,7 +84,7 @@ std::string searches_document(const std::vector<search_view>& views, const searc
 void add_revisions(json_writer& out, const search_result& result);
 std::string retry_embeddings_document(const command_result& result);
 
-enum class access_view { own, users, roles, tokens };
+enum class access_view { own, users, roles, tokens, signing_keys };
 std::string access_document(const access_listing& listing, access_view view);
 std::string token_document(std::string_view secret, const add_token& token);
 inline constexpr std::string_view access_changed_document = "{\"applied\":true}";

@@ -47,6 +47,10 @@ struct frontend_options {
   std::function<leader_state()> leader = [] { return leader_state::known; };
   /// Returns the term of the last applied entry.
   std::function<term_t()> term = [] { return term_t{}; };
+  /// Returns whose share of the watches a caller takes, or nothing if its credentials are not valid.
+  std::function<std::optional<party_id>(const credentials&)> party_of = [](const credentials&) {
+    return party_id{};
+  };
   /// Records how long the turns of the event loop and of the conversion threads take.
   std::shared_ptr<turn_times> turns = std::make_shared<turn_times>();
 };
@@ -88,17 +92,22 @@ public:
   // Watches. A connection may have any number; its protocol bounds them.
 
   /// Continues a watch whose first request, without `wait`, was submitted and has been answered with the ok
-  /// result `first`. Returns its id and first update, or nothing if too many watches are open. The protocol
-  /// sends that update to the client and then calls resume_watch(); the sink gets the later ones.
+  /// result `first`. Returns its id and first update, or nothing if too many watches are open and no other
+  /// party has more. The protocol sends that update to the client and then calls resume_watch(); the sink
+  /// gets the later ones.
   std::optional<begun_watch> watch(watch_call&& call, const watch_result& first,
                                    std::shared_ptr<watch_sink> sink) {
-    return watches_.begin(std::move(call), first, std::move(sink));
+    const auto party = party_of(call.from).value_or(party_id{});
+    return watches_.begin(std::move(call), first, std::move(sink), party);
   }
   /// Asks the node for the next update. Call it when the client has taken the last one: this is the flow
   /// control. Ignores a watch that has ended, or whose next update is already asked for.
   void resume_watch(watch_id id) { watches_.resume(id); }
   /// Ends the watch, and drops its sink without another call. Ignores a watch that has ended.
   void cancel_watch(watch_id id) { watches_.cancel(id); }
+  /// Ends the watch to make room for that of another party, and tells its sink. Ignores a watch that has
+  /// ended.
+  void displace_watch(watch_id id) { watches_.displace(id); }
 
   // Passwords. `reply` is called exactly once, perhaps at once. A request with a token has
   // credentials_of(token) as its sender (net/secrets/secrets.hpp), and the node checks it.
@@ -138,10 +147,11 @@ public:
   boost::asio::io_context& context() const { return context_; }
   const std::shared_ptr<node_budget>& budget() const { return budget_; }
   const config::limit_settings& limits() const { return options_.limits; }
-  // These four call the functions of the same names in frontend_options.
+  // These call the functions of the same names in frontend_options.
   cluster_id cluster() const { return options_.cluster(); }
   leader_state leader() const { return options_.leader(); }
   term_t term() const { return options_.term(); }
+  std::optional<party_id> party_of(const credentials& from) const { return options_.party_of(from); }
 
   // Metrics (net/frontend/request_metrics.hpp) and the log.
 

@@ -21,6 +21,12 @@ inline revision_t watched_until(std::optional<revision_t> from, const watch_resu
   return std::max(before, result.revision);
 }
 
+/// The refusal of a watch for which there is no room, or that has to make room for another.
+inline refusal too_many_watches() {
+  return {refusal_kind::overloaded, 1'000,
+          "too many watches are open on this node, and no other user or subject has more of them"};
+}
+
 struct watch_call {
   watch_request wanted;
   credentials from = {}; ///< the caller; checked again for each update
@@ -62,8 +68,8 @@ public:
   /// frontend::resume_watch().
   virtual void on_update(watch_id id, watch_update&& update) = 0;
   /// Reports that the watch is over; not called after frontend::cancel_watch(). `why` is a watch_result that
-  /// is not ok, or a refusal: the token no longer allows the watch, the node stops, or for ten seconds it has
-  /// been unable to answer or has had no memory for the update.
+  /// is not ok, or a refusal: the token no longer allows the watch, the node stops, another party needs its
+  /// room, or for ten seconds it has been unable to answer or has had no memory for the update.
   virtual void on_end(watch_id id, const answer_body& why) = 0;
 };
 

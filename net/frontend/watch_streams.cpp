@@ -9,9 +9,13 @@
 namespace troupe::net {
 
 std::optional<begun_watch> watch_streams::begin(watch_call&& call, const watch_result& first,
-                                                std::shared_ptr<watch_sink> sink) {
+                                                std::shared_ptr<watch_sink> sink, party_id party) {
+  while (shares_.weight() >= streams_max) {
+    const auto victim = shares_.victim_for(party);
+    if (!victim) return std::nullopt;
+    displace(*victim);
+  }
   if (free_.empty()) {
-    if (streams_.size() == streams_max) return std::nullopt;
     free_.push_back(static_cast<std::uint32_t>(streams_.size()));
     streams_.emplace_back();
   }
@@ -19,6 +23,7 @@ std::optional<begun_watch> watch_streams::begin(watch_call&& call, const watch_r
   free_.pop_back();
   one.now = state::writing;
   ++one.generation;
+  shares_.add(party, id_of(one));
   // The first update is wanted at once, so large events are left to the second.
   const bool is_large = call.wanted.from && size_of(first).total() >= large_answer_bytes;
   const auto shown = is_large ? watch_result{} : first;
@@ -34,6 +39,10 @@ watch_streams::stream* watch_streams::find(watch_id id) {
   if (slot >= streams_.size()) return nullptr;
   auto& one = streams_[slot];
   return one.now != state::unused && id_of(one) == id ? &one : nullptr;
+}
+
+void watch_streams::displace(watch_id id) {
+  if (auto* one = find(id)) end(*one, too_many_watches());
 }
 
 void watch_streams::resume(watch_id id) {
@@ -169,6 +178,7 @@ void watch_streams::end(stream& one, const answer_body& why) {
 }
 
 void watch_streams::release(stream& one) {
+  shares_.remove(id_of(one));
   one.now = state::unused;
   // Assignment would keep the memory of long keys.
   const auto call = std::move(one.call);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/fair_shares.hpp"
 #include "command/answer_size.hpp"
 #include "net/frontend/loop_services.hpp"
 #include "net/frontend/watch_sink.hpp"
@@ -13,11 +14,11 @@ namespace troupe::net {
 
 /// Each stream is a chain of requests to the node. The next one leaves when the client has taken the answer
 /// to the last one, so a client that reads slowly costs nothing but one answer. Streams of the same keys
-/// share their bytes. net/frontend/frontend.hpp explains begin(), resume() and cancel().
+/// share their bytes. net/frontend/frontend.hpp explains begin(), displace(), resume() and cancel().
 class watch_streams {
 public:
   using clock = loop_services::clock;
-  /// Of all connections; as many as may wait in the node.
+  /// Of all connections. Beyond it, the party with the most loses its oldest one.
   static constexpr std::size_t streams_max = 100'000;
   /// A stream ends when the node has refused its requests for this long. The client can connect to another.
   static constexpr std::chrono::milliseconds patience{10'000};
@@ -31,7 +32,8 @@ public:
       : loop_(loop), budget_(budget), aside_(std::move(aside)) {}
 
   std::optional<begun_watch> begin(watch_call&& call, const watch_result& first,
-                                   std::shared_ptr<watch_sink> sink);
+                                   std::shared_ptr<watch_sink> sink, party_id party = {});
+  void displace(watch_id id);
   void resume(watch_id id);
   void cancel(watch_id id);
 
@@ -106,7 +108,8 @@ private:
   renderer aside_;
   std::vector<stream> streams_;
   std::vector<std::uint32_t> free_; ///< slots of unused streams
-  std::vector<rendered> rendered_;  ///< forgotten with each time_passed(), and beyond the limits
+  fair_shares<watch_id> shares_;
+  std::vector<rendered> rendered_; ///< forgotten with each time_passed(), and beyond the limits
   std::size_t rendered_bytes_ = 0;
   std::list<rendering> renderings_; ///< Their events count in the memory budget.
   std::weak_ptr<const std::vector<revision_events>> measured_;

@@ -1,9 +1,11 @@
-// /v1/roles, /v1/users, /v1/tokens, /v1/login and /v1/whoami: who may do what (docs/operate/security.md).
+// /v1/roles, /v1/users, /v1/tokens, /v1/signing-keys, /v1/login and /v1/whoami: who may do what
+// (docs/operate/security.md).
 
 #include "command/access_advice.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/writer.hpp"
 #include "net/http/problems.hpp"
+#include "net/jwt/keys.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/conditions.hpp"
 #include "net/rest/ends.hpp"
@@ -191,6 +193,26 @@ parsed<http_call> post_token(route_request& request) {
   return change_call({token->command}, request.options.timeout_ms, token_answer(*token));
 }
 
+parsed<http_call> put_signing_key(route_request& request) {
+  auto body = read_body(request, {});
+  if (!body) return std::move(body).response();
+  const auto found = members(*body, std::array<std::string_view, 1>{"public_key"}, "the body");
+  if (!found) return problem(problems::bad_body, found.error().detail);
+  const auto pem = string_in_body(found->front(), "public_key");
+  if (!pem) return problem(problems::bad_body, pem.error().detail);
+  auto key = read_public_key(*pem);
+  if (!key) return problem(problems::bad_body, "public_key: " + key.error().detail);
+  key->user = request.target.segments.at(2);
+  key->id = request.target.segments.at(3);
+  return change_call({*std::move(key)}, request.options.timeout_ms);
+}
+
+parsed<http_call> delete_signing_key(route_request& request) {
+  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
+  const auto& path = request.target.segments;
+  return change_call({remove_signing_key{path.at(2), path.at(3)}}, request.options.timeout_ms);
+}
+
 parsed<http_call> post_login(route_request& request) {
   auto body = read_body(request, {});
   if (!body) return std::move(body).response();
@@ -225,6 +247,9 @@ constexpr route access_route_rows[]{
     {http_method::post, "/v1/tokens", route_family::access, post_token},
     {http_method::get, "/v1/tokens", route_family::access, get_listing<access_view::tokens>},
     {http_method::del, "/v1/tokens/{id}", route_family::access, delete_token},
+    {http_method::put, "/v1/signing-keys/{user}/{id}", route_family::access, put_signing_key},
+    {http_method::del, "/v1/signing-keys/{user}/{id}", route_family::access, delete_signing_key},
+    {http_method::get, "/v1/signing-keys", route_family::access, get_listing<access_view::signing_keys>},
     {http_method::get, "/v1/whoami", route_family::access, get_listing<access_view::own>},
 };
 

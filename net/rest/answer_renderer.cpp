@@ -19,6 +19,9 @@ http_response render_not_applied(const command_result& result) {
     return unavailable(problems::overloaded, "too many sessions or requests are open; nothing was applied",
                        1'000);
   case outcome::tag_differs: return problem(problems::precondition_failed, refusal_text(result));
+  case outcome::signing_key_unknown: return problem(problems::name_not_found, refusal_text(result));
+  case outcome::signing_key_exists:
+  case outcome::signing_keys_full: return problem(problems::not_possible, refusal_text(result));
   case outcome::not_a_number:
     return problem(problems::not_a_number,
                    "the value to increment is not a 64-bit integer; nothing was applied");

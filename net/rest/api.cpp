@@ -4,6 +4,7 @@
 #include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
 #include "net/http/request_checks.hpp"
+#include "net/jwt/token_cache.hpp"
 #include "net/rest/route_advice.hpp"
 #include "net/rest/routes.hpp"
 #include "net/secrets/secrets.hpp"
@@ -39,13 +40,16 @@ void take_key_from_query(http_target& target) {
 
 /// RFC 6750, section 2.1. Other credentials may be meant for a proxy, and count as none. So may a token that
 /// no node drew, but that of the first administrator can have any form.
-credentials read_authorization(std::string_view header) {
+credentials read_authorization(std::string_view header, signed_token_cache* signed_tokens) {
   constexpr std::string_view scheme = "Bearer ";
   if (header.size() < scheme.size() || ::strncasecmp(header.data(), scheme.data(), scheme.size()) != 0)
     return {};
   const auto token = trim(header.substr(scheme.size()));
   if (token.empty()) return {};
-  return credentials_of_header(token);
+  auto from = credentials_of_header(token);
+  if (signed_tokens != nullptr && from.maybe_for_proxy && looks_signed(token))
+    from.jwt = signed_tokens->find(token, *from.token, from.unix_ms);
+  return from;
 }
 
 /// Some HTTP libraries send such a body when they are given none.
@@ -74,7 +78,8 @@ parsed<void> check_restraints(const route& by, const http_request& request) {
 translation handled(const route& by, route_request& request) {
   translation out{by.family, by.handle(request)};
   if (!out.call || out.call->from.caller) return out;
-  if (request.http.authorization) out.call->from = read_authorization(*request.http.authorization);
+  if (request.http.authorization)
+    out.call->from = read_authorization(*request.http.authorization, request.options.signed_tokens.get());
   out.call->from.guard = request.http.guard;
   return out;
 }

@@ -23,6 +23,8 @@
 
 namespace troupe::net {
 
+class signed_token_cache; // net/jwt/token_cache.hpp
+
 struct api_options : json_options {
   embedding_model model; ///< of [embedding], to check the vectors of an import before it writes
   command_bounds bounds = {config::default_limits.key_bytes, config::default_limits.value_bytes,
@@ -52,6 +54,7 @@ struct api_options : json_options {
   std::function<bool(std::size_t)> memory_fits = [](std::size_t) { return true; };
   /// Why GET /healthz fails; empty: it does not.
   std::function<std::string()> why_frozen = [] { return std::string{}; };
+  std::shared_ptr<signed_token_cache> signed_tokens = {}; ///< null: a signed token counts as an unknown one
 };
 
 struct filter_call; // net/rest/filter_job.hpp

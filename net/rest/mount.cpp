@@ -2,6 +2,7 @@
 
 #include "command/answer_size.hpp"
 #include "net/http/problems.hpp"
+#include "net/rest/responses.hpp"
 #include "net/rest/routes.hpp"
 #include "net/rest/watch.hpp"
 #include "net/rest/watch_text.hpp"
@@ -34,8 +35,8 @@ bool takes_long_to_render(const answer_body& body) {
 /// The response to GET /v1/watch without `wait`: server-sent events.
 class rest_mount::event_stream final : public watch_sink {
 public:
-  event_stream(http_gateway& gateway, request_token token, watch_view view)
-      : gateway_(gateway), token_(token), view_(view) {}
+  event_stream(rest_mount& mount, request_token token, watch_view view)
+      : mount_(mount), gateway_(mount.gateway_), token_(token), view_(view) {}
 
   http_body text_of(watch_update&& update) {
     if (!update.changes) return watch_mark_text(update.until);
@@ -50,11 +51,13 @@ public:
   void on_update(watch_id, watch_update&& update) override {
     gateway_.server().stream(token_, text_of(std::move(update)));
   }
-  void on_end(watch_id, const answer_body& why) override {
+  void on_end(watch_id id, const answer_body& why) override {
+    mount_.seated_.erase(id);
     gateway_.server().end_stream(token_, watch_end_text(why));
   }
 
 private:
+  rest_mount& mount_;
   http_gateway& gateway_;
   request_token token_;
   watch_view view_;
@@ -101,12 +104,11 @@ void rest_mount::pass_on(translation&& translated, const http_exchange& unrouted
   auto& call = *translated.call;
   if (call.file || call.change) return jobs_.start(std::move(call), exchange);
   if (call.password) return submit_password(std::move(call), exchange);
-  const auto id =
-      call.stream ? submit_stream(std::move(call), exchange) : submit(std::move(call), exchange, parsed_at);
-  if (exchange.family != route_family::watch) return;
-  watches_.push_back({id, exchange});
-  if (!abandoned_timer_)
-    abandoned_timer_ = front_.after(abandoned_interval, [this] { end_abandoned_watches(); });
+  if (exchange.family == route_family::watch) return submit_watch(std::move(call), exchange);
+  front_.submit({0, call.timeout_ms, std::move(call.body), std::move(call.from)}, {parsed_at},
+                [this, exchange, renderer = std::move(call.renderer)](answer_body& body) mutable {
+                  respond(exchange, std::move(renderer), body);
+                });
 }
 
 void rest_mount::on_upload(const http_request& header, std::uint64_t length, const http_exchange& unrouted) {
@@ -117,14 +119,9 @@ void rest_mount::on_upload(const http_request& header, std::uint64_t length, con
   jobs_.admit(*std::move(translated.call), length, exchange);
 }
 
-request_id rest_mount::submit(http_call&& call, const http_exchange& exchange,
-                              frontend::clock::time_point parsed_at) {
-  return front_.submit({0, call.timeout_ms, std::move(call.body), call.from}, {parsed_at},
-                       [this, exchange, renderer = std::move(call.renderer)](answer_body& body) mutable {
-                         if (takes_long_to_render(body))
-                           return render_aside(exchange, std::move(renderer), body);
-                         gateway_.respond(exchange, renderer.render(body), renderer.key());
-                       });
+void rest_mount::respond(const http_exchange& exchange, answer_renderer&& renderer, answer_body& body) {
+  if (takes_long_to_render(body)) return render_aside(exchange, std::move(renderer), body);
+  gateway_.respond(exchange, renderer.render(body), renderer.key());
 }
 
 void rest_mount::render_aside(const http_exchange& exchange, answer_renderer&& renderer, answer_body& body) {
@@ -161,26 +158,38 @@ void rest_mount::submit_password(http_call&& call, const http_exchange& exchange
                       std::move(reply));
 }
 
-request_id rest_mount::submit_stream(http_call&& call, const http_exchange& exchange) {
-  return front_.submit(
-      {0, call.timeout_ms, std::move(call.body), call.from}, {exchange.since},
-      [this, exchange, renderer = std::move(call.renderer), wanted = std::move(call.stream),
-       from = call.from](answer_body& body) {
-        auto head = renderer.render(body);
+void rest_mount::submit_watch(http_call&& call, const http_exchange& exchange) {
+  // The node is about to refuse a caller without a party, which must not displace anybody.
+  const auto party = front_.party_of(call.from);
+  const auto seat = party ? seats_.take(*party) : std::make_shared<watch_seats::seat>();
+  if (!seat) return gateway_.respond(exchange, api::render_refusal(too_many_watches()));
+  request first{0, call.timeout_ms, std::move(call.body), call.from};
+  const auto id = front_.submit(
+      std::move(first), {exchange.since},
+      [this, exchange, seat, open = std::make_unique<http_call>(std::move(call))](answer_body& body) {
+        if (!open->stream) return respond(exchange, std::move(open->renderer), body);
+        auto head = open->renderer.render(body);
         if (head.status != 200) return gateway_.respond(exchange, std::move(head));
-        begin_events(exchange, {std::move(*wanted), from}, std::get<watch_result>(body), std::move(head));
+        begin_events(exchange, {std::move(*open->stream), open->from}, std::get<watch_result>(body),
+                     std::move(head), seat);
       });
+  seat->displace = [this, id, exchange] {
+    if (front_.cancel(id)) gateway_.respond(exchange, api::render_refusal(too_many_watches()));
+  };
+  watches_.push_back({id, exchange});
+  if (!abandoned_timer_)
+    abandoned_timer_ = front_.after(abandoned_interval, [this] { end_abandoned_watches(); });
 }
 
 void rest_mount::begin_events(const http_exchange& exchange, watch_call&& call, const watch_result& first,
-                              http_response&& head) {
-  const auto events = std::make_shared<event_stream>(gateway_, exchange.token, watch_view{call.wanted});
+                              http_response&& head, std::shared_ptr<watch_seats::seat> seat) {
+  const auto events = std::make_shared<event_stream>(*this, exchange.token, watch_view{call.wanted});
   auto begun = front_.watch(std::move(call), first, events);
-  if (!begun)
-    return gateway_.respond(
-        exchange, unavailable(problems::overloaded, "too many watches are open on this node", 1'000));
+  if (!begun) return gateway_.respond(exchange, api::render_refusal(too_many_watches()));
+  seat->displace = [this, id = begun->id] { front_.displace_watch(id); };
+  seated_.emplace(begun->id, std::move(seat));
   head.body = events->text_of(std::move(begun->first));
-  if (!gateway_.begin_stream(exchange, std::move(head), *this, begun->id)) front_.cancel_watch(begun->id);
+  if (!gateway_.begin_stream(exchange, std::move(head), *this, begun->id)) on_stream_ended(begun->id);
 }
 
 void rest_mount::end_abandoned_watches() {

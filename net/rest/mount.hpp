@@ -7,6 +7,7 @@
 #include "net/http/gateway.hpp"
 #include "net/rest/api.hpp"
 #include "net/rest/job_runner.hpp"
+#include "net/rest/watch_seats.hpp"
 
 namespace troupe::net {
 
@@ -45,29 +46,32 @@ private:
 
   // The id of a stream is that of its watch.
   void on_stream_taken(std::uint64_t id) override { front_.resume_watch(id); }
-  void on_stream_ended(std::uint64_t id) override { front_.cancel_watch(id); }
+  void on_stream_ended(std::uint64_t id) override {
+    seated_.erase(id);
+    front_.cancel_watch(id);
+  }
 
   /// Responds at once if the translation is a response. Otherwise starts the call as a job, a request with a
-  /// password, a stream or a plain request. The deadline for the answer to a plain request counts from
-  /// `parsed_at`. A request of the watch route is also added to watches_, for end_abandoned_watches().
+  /// password, a watch or a plain request. The deadline for the answer to a plain request counts from
+  /// `parsed_at`.
   void pass_on(translation&& translated, const http_exchange& unrouted,
                frontend::clock::time_point parsed_at);
-  /// Sends a plain request to the node, and responds with its rendered answer. A large answer goes through
-  /// render_aside(), unless it is a read of one item or a part of a backup.
-  request_id submit(http_call&& call, const http_exchange& exchange, frontend::clock::time_point parsed_at);
+  /// Responds with the rendered answer. A large answer goes through render_aside(), unless it is a read of
+  /// one item or a part of a backup.
+  void respond(const http_exchange& exchange, answer_renderer&& renderer, answer_body& body);
   /// Renders the answer on the rendering thread, and then responds. Moves from `body`, whose bytes count in
   /// the memory budget meanwhile.
   void render_aside(const http_exchange& exchange, answer_renderer&& renderer, answer_body& body);
   /// Passes a login or a change of a password to the front end, and responds with the result. A refusal by
   /// the limit on guesses becomes the problem too_many_guesses.
   void submit_password(http_call&& call, const http_exchange& exchange);
-  /// Sends the first request of a streamed watch. If the answer renders as 200, goes on with begin_events();
-  /// otherwise responds with the error.
-  request_id submit_stream(http_call&& call, const http_exchange& exchange);
+  /// Takes a seat for the watch, sends its request and adds that to watches_. For a stream whose first answer
+  /// renders as 200, it goes on with begin_events(); otherwise it responds.
+  void submit_watch(http_call&& call, const http_exchange& exchange);
   /// Begins the watch, and starts the response with `head` and the events of `first`. Responds with 503 if
   /// too many watches are open. Cancels the watch if the stream cannot begin.
   void begin_events(const http_exchange& exchange, watch_call&& call, const watch_result& first,
-                    http_response&& head);
+                    http_response&& head, std::shared_ptr<watch_seats::seat> seat);
   /// Cancels the requests in watches_ that have waited for over a second and whose client has closed its
   /// side, and responds to them with request_timeout. Repeats every second while watches_ has entries. A long
   /// poll may wait for minutes, and would hold its connection and its slot all that time.
@@ -82,6 +86,8 @@ private:
   timer sample_timer_;
   http_api api_;
   job_runner jobs_{front_, gateway_, api_.options()};
+  watch_seats seats_{front_.limits().connections};
+  std::map<watch_id, std::shared_ptr<watch_seats::seat>> seated_; ///< the seats of the open streams
   std::vector<waiting_watch> watches_; ///< open ones; answered ones stay for up to a second
   timer abandoned_timer_;              ///< null while watches_ is empty
 };

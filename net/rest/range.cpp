@@ -264,6 +264,7 @@ parsed<http_call> get_range(route_request& request) {
   query.keys_only = *keys_only;
   query.reverse = range->reverse;
   query.at = *at;
+  query.continues = *at && !target.parameter("revision");
   query.count = *count;
   query.vectors = *vectors;
   if (has_part) return get_matches(request, std::move(query), std::move(answer), *mode);

@@ -24,28 +24,37 @@ bool keep_readable_keys(std::vector<query_rule>& rules, const key_ranges& readab
   return erased > 0;
 }
 
-void add_contents(const selected_part& one, collection_status& into) {
+void add_contents(const selected_part& one, const std::string& token_filter, collection_status& into) {
   const bool whole = covers_prefix(one.keys, one.in->of ? one.in->of->settings.prefix : "");
-  const auto size = whole ? one.in->index->size() : one.in->index->size_of(one.keys);
-  into.documents += size.documents;
-  into.vectors += size.vector_documents;
-  if (!into.filter_fields || !one.in->index->indexes().text) return;
-  workspace space;
-  const search_request nothing;
+  if (token_filter.empty()) {
+    const auto size = whole ? one.in->index->size() : one.in->index->size_of(one.keys);
+    into.documents += size.documents;
+    into.vectors += size.vector_documents;
+  }
   const auto& indexes = one.in->index->indexes();
-  const search_context context{indexes, nothing, whole ? nullptr : &one.keys, space};
-  into.filter_fields->merge(context.known().list(listed_fields_max - into.filter_fields->size()));
+  if (!indexes.text || (!into.filter_fields && token_filter.empty())) return;
+  workspace space;
+  search_request bare;
+  bare.token_filter = token_filter;
+  const search_context context{indexes, bare, whole ? nullptr : &one.keys, space};
+  if (!token_filter.empty()) {
+    into.documents += context.view()->documents();
+    if (indexes.vectors)
+      into.vectors += indexes.vectors->contained().among(context.view()->visible_documents()).size();
+  }
+  if (into.filter_fields)
+    into.filter_fields->merge(context.known().list(listed_fields_max - into.filter_fields->size()));
 }
 
 collection_status status_of(const catalog& from, const collection& wanted, const key_ranges& readable,
-                            bool fields) {
+                            const collections_request& asked) {
   const auto& prefix = wanted.settings.prefix;
   collection_status out{wanted.name, wanted.settings};
   out.ready = from.is_built(wanted);
   if (wanted.settings.model) out.model = model_id{wanted.embedded_since.value};
-  if (fields) out.filter_fields.emplace();
+  if (asked.filter_fields) out.filter_fields.emplace();
   for (const auto& one : select_parts(from, readable.with_prefix(prefix)))
-    add_contents(one, out);
+    add_contents(one, asked.token_filter, out);
   const bool is_filled =
       from.running_rebuild() && from.running_rebuild()->built && from.running_rebuild()->at.prefix == prefix;
   const auto* newest = is_filled   ? &*from.running_rebuild()->built
@@ -56,6 +65,7 @@ collection_status status_of(const catalog& from, const collection& wanted, const
     if (out.warnings.size() < synonym_warnings_max)
       out.warnings.push_back("synonyms: rule " + std::to_string(problem.line) +
                              " is not used: " + problem.detail);
+  if (!asked.token_filter.empty()) return out;
   if (out.ready)
     for (auto& warning :
          setting_warnings(newest->index->indexes(), covers_prefix(readable, prefix) ? nullptr : &readable))
@@ -91,10 +101,11 @@ collection_listing list_collections(const catalog& from, const collections_reque
     if ((!asked.name.empty() && asked.name != row->name) ||
         (!sees_all && readable.with_prefix(row->settings.prefix).empty()))
       continue;
-    auto& status = out.collections.emplace_back(status_of(from, *row, readable, asked.filter_fields));
-    pacing.spend(work_of(status, covers_prefix(readable, row->settings.prefix)));
+    auto& status = out.collections.emplace_back(status_of(from, *row, readable, asked));
+    pacing.spend(
+        work_of(status, asked.token_filter.empty() && covers_prefix(readable, row->settings.prefix)));
     // Somebody who writes these settings back has to know.
-    if (!keep_readable_keys(status.settings.rules, readable))
+    if (!keep_readable_keys(status.settings.rules, asked.token_filter.empty() ? readable : key_ranges{}))
       status.tag = tag_of(row->settings);
     else if (sees_all)
       status.warnings.emplace_back("rules: the keys that you may not read are not shown");
@@ -102,7 +113,8 @@ collection_listing list_collections(const catalog& from, const collections_reque
   std::ranges::sort(out.collections, {}, &collection_status::name);
   if (asked.filter_fields && asked.name.empty()) {
     out.other_keys.emplace().filter_fields.emplace();
-    add_contents({&from.rest(), without_hidden(from, from.rest(), readable)}, *out.other_keys);
+    add_contents({&from.rest(), without_hidden(from, from.rest(), readable)}, asked.token_filter,
+                 *out.other_keys);
   }
   return out;
 }

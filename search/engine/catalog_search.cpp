@@ -70,24 +70,46 @@ std::optional<search_result> problem_with_places(const search_request& request, 
   return request.box ? check("box", request.box->field) : std::nullopt;
 }
 
+/// Returns whether the source has any value that passes the filter of the caller's token, if there is one.
+bool has_passing_values(const search_source& one, workspace& space) {
+  if (one.request.token_filter.empty()) return true;
+  const search_context c{one.index->indexes(), one.request, or_null(one.readable), space};
+  return c.scope && c.view()->documents() > 0;
+}
+
+/// Returns whether the key is indexed, and the caller may read its value, whatever the prefix of the search.
+bool is_readable(const catalog& from, const std::string& key, const std::string& token_filter,
+                 const key_ranges* readable, workspace& space) {
+  const auto& owner = from.owner_of(key).index;
+  if (!owner || (readable && !readable->contains(key)) || !owner->revision_of(key)) return false;
+  if (token_filter.empty()) return true;
+  search_request bare;
+  bare.token_filter = token_filter;
+  const search_context c{owner->indexes(), bare, readable, space};
+  const auto d = c.index.docs.find(key);
+  return d && c.scope && c.view()->visible_documents()->contains(*d);
+}
+
 } // namespace
 
 search_result search_in(const catalog& from, const search_request& request, const key_ranges* readable,
                         workspace* space) {
   workspace own;
-  if (request.matches_from) return list_matches(from, request, readable, space ? *space : own);
+  auto& used = space ? *space : own;
+  if (request.matches_from) return list_matches(from, request, readable, used);
   if (request.include_vectors && !from.may_keep_vectors())
     return bad_search("include_vectors", "it needs the vector index, which this node does not keep");
   if (request.like && request.vector.empty()) {
-    auto vector = vector_like(from, *request.like, readable);
+    const key_ranges none;
+    const bool is_shown = is_readable(from, *request.like, request.token_filter, readable, used);
+    auto vector = vector_like(from, *request.like, is_shown ? readable : &none);
     if (!vector) return bad_search("like", vector.error().detail);
     auto with_vector = request;
     with_vector.vector = *std::move(vector);
     return search_in(from, with_vector, readable, space);
   }
   const auto is_indexed = [&](const std::string& key) {
-    const auto& owner = from.owner_of(key).index;
-    return owner && (!readable || readable->contains(key)) && owner->revision_of(key);
+    return is_readable(from, key, request.token_filter, readable, used);
   };
   const auto* named = from.table().named(request.collection);
   const bool lacks_vectors =
@@ -117,9 +139,10 @@ search_result search_in(const catalog& from, const search_request& request, cons
   if (choice.refusal) return *std::move(choice.refusal);
   if (const auto bytes = request.filter.size();
       bytes > limits::search_query_bytes_max &&
-      bytes * select_parts(from, *keys).size() > copied_filter_bytes_max)
+      bytes * searched_parts(from, request, *keys).size() > copied_filter_bytes_max)
     return bad_search("filter", "it is too long for so many collections; name a collection or a prefix");
   auto sources = sources_of(from, *keys, request, readable);
+  std::erase_if(sources, [&](const search_source& one) { return !has_passing_values(one, used); });
   // A search that can find nothing may still be wrong.
   if (sources.empty()) {
     const key_ranges none;
@@ -138,7 +161,7 @@ search_result search_in(const catalog& from, const search_request& request, cons
   if (from.table().has_models() && request.mode != search_mode::text)
     hide_other_vectors(sources, *choice.model, from.cluster_model());
   const auto& first = sources.front();
-  auto found = sources.size() > 1 ? merged_search(request, sources, space ? *space : own)
+  auto found = sources.size() > 1 ? merged_search(request, sources, used)
                                   : first.index->search(first.request, or_null(first.readable), space);
   // The caller has not named the fields of a collection, so it is not warned of them.
   if (request.fields.empty())
@@ -151,10 +174,12 @@ search_result search_in(const catalog& from, const search_request& request, cons
 std::vector<mistyped_word> mistyped_words(const catalog& from, const search_request& request,
                                           const key_ranges* readable, workspace* space) {
   if (is_plain(from, request)) return from.rest().index->mistyped_words(request, readable, space);
+  workspace own;
   std::optional<std::vector<mistyped_word>> everywhere;
   for (const auto& one : select_parts(from, keys_of(from, request, readable).value_or(key_ranges{}))) {
     if (space && request.keys) space->pacing().spend(50 * request.keys->size());
     const auto source = source_of(from, *one.in, request, readable);
+    if (!has_passing_values(source, space ? *space : own)) continue;
     auto here = source.index->mistyped_words(source.request, or_null(source.readable), space);
     const auto is_fine_here = [&](const mistyped_word& word) {
       return std::ranges::find(here, word.begin, &mistyped_word::begin) == here.end();

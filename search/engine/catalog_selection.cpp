@@ -93,6 +93,19 @@ std::vector<selected_part> select_parts(const catalog& from, const key_ranges& k
   return found;
 }
 
+std::vector<const catalog_part*> searched_parts(const catalog& from, const search_request& request,
+                                                const key_ranges& keys) {
+  std::vector<const catalog_part*> found;
+  if (request.token_filter.empty()) {
+    for (const auto& one : select_parts(from, keys))
+      found.push_back(one.in);
+    return found;
+  }
+  for (const auto* in : from.parts_with(keys))
+    if (in->index) found.push_back(in);
+  return found;
+}
+
 search_source source_of(const catalog& from, const catalog_part& in, const search_request& request,
                         const key_ranges* readable) {
   search_source out{&*in.index, request, std::nullopt};

@@ -41,6 +41,10 @@ key_ranges without_hidden(const catalog& from, const catalog_part& in, key_range
 /// Returns the parts whose engines have visible documents with some of these keys, ascending by prefix.
 /// Precondition: no part that may have such keys is lent.
 std::vector<selected_part> select_parts(const catalog& from, const key_ranges& keys);
+/// Returns the parts of select_parts(). For a caller with a filter, it also returns those without documents,
+/// because what depends on the result must not tell of values that fail the filter.
+std::vector<const catalog_part*> searched_parts(const catalog& from, const search_request& request,
+                                                const key_ranges& keys);
 /// Adapts the request to one part. The name of the collection becomes a prefix, and the collection's field
 /// weights apply unless the request names fields. The prefix and the readable keys are left out where they
 /// exclude nothing of the part, which is much faster. Precondition: the part has an engine.

@@ -34,11 +34,11 @@ model_choice model_among(const catalog& from, const search_request& request, con
   if (request.keys)
     for (const auto& key : *request.keys)
       if (keys.contains(key)) listed.insert(&from.owner_of(key));
-  const auto parts = select_parts(from, keys);
-  const auto is_listed = [&](const selected_part& one) { return listed.contains(one.in); };
+  const auto parts = searched_parts(from, request, keys);
+  const auto is_listed = [&](const catalog_part* one) { return listed.contains(one); };
   const bool narrows = std::ranges::any_of(parts, is_listed);
-  for (const auto& one : parts)
-    if (!narrows || is_listed(one)) searched.push_back(one.in->of.get());
+  for (const auto* one : parts)
+    if (!narrows || is_listed(one)) searched.push_back(one->of.get());
   const bool finds_nothing = searched.empty();
   if (finds_nothing) {
     // If the caller can only search collections, its query is for their model even while they are empty.

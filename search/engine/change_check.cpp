@@ -21,12 +21,6 @@ bool is_unlikely_unix_time(double number) {
 
 constexpr std::size_t change_warnings_max = 8;
 
-bool has_condition(const query_node& n) {
-  using enum query_node::type;
-  if (n.tag == all_of || n.tag == any_of) return std::ranges::any_of(n.children, has_condition);
-  return n.tag != everything && n.tag != nothing;
-}
-
 /// Such a word also finds others with the same beginning. The cut may leave out most of a character.
 bool may_be_cut(const query_node& n) {
   const auto is_long = [](const std::string& term) { return term.size() + 4 > term_bytes_max; };

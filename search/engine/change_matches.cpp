@@ -1,29 +1,13 @@
 #include "search/engine/change_matches.hpp"
 
+#include "search/engine/matches_within.hpp"
+
 namespace troupe::search {
 
 namespace {
 
 /// Of the keys and values that one page checks. It also bounds what a patch of that page reads.
 constexpr std::size_t checked_bytes_max = std::size_t{512} << 10;
-
-/// In a range with fewer keys, the filter is tested on those alone.
-constexpr std::size_t listed_keys_max = 4'096;
-
-slot_set matches_in(const search_plan& plan, const key_ranges::range& keys) {
-  const auto& docs = plan.index.docs;
-  auto first = docs.first_with_keys(key_ranges::union_of({keys}), listed_keys_max);
-  plan.pacing.spend(20 * first.size());
-  std::optional<slot_set> among;
-  if (first.size() < listed_keys_max) {
-    std::ranges::sort(first);
-    doc_set listed(docs.limit());
-    for (const auto d : first)
-      listed.insert(d);
-    among = slots_of(listed, plan.slots(), plan.pacing);
-  }
-  return plan.index.text->slots_matching(plan.matching(plan.filter.tree.value(), or_null(among)));
-}
 
 /// The index proposes, and each value decides alone: among others, `connecti*` also finds "connected".
 class match_check {
@@ -62,7 +46,8 @@ search_result page_of_matches(const search_plan& plan, const key_ranges::range& 
   match_check check{plan};
   search_result out;
   std::size_t bytes = 0;
-  const auto proposed = matches_in(plan, keys);
+  const auto proposed =
+      matches_within(plan.index, *plan.view(), plan.filter.tree.value(), key_ranges::union_of({keys}));
   const auto offer = [&](doc_id d) {
     plan.pacing.spend(30);
     const auto stored = plan.index.docs.at(d);

@@ -76,6 +76,11 @@ public:
   /// Without the values, which are shared.
   std::uint64_t memory_bytes() const;
 
+  /// Returns true only if every key has this prefix. It may miss that while erased keys are not yet released.
+  bool is_within(std::string_view prefix) const {
+    return by_key_.empty() || (rows_[*by_key_.begin()].key().starts_with(prefix) &&
+                               rows_[*by_key_.rbegin()].key().starts_with(prefix));
+  }
   doc_set with_keys(const key_ranges& keys, const pace& pacing = {}) const;
   /// The first `most` of them, in the order of the keys.
   std::vector<doc_id> first_with_keys(const key_ranges& keys, std::size_t most) const;

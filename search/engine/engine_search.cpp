@@ -48,12 +48,9 @@ void engine::add_highlights(const search_request& request, search_hit& hit, std:
   if (request.query.empty() && !c.wants_vectors()) return;
   if (!indexes().text || request.query.empty()) return add(nullptr);
   auto& last = c.caches->last_marked;
-  if (!last || *last != request || last->is_merged != (elsewhere != nullptr) ||
-      (readable ? last->readable != *readable : last->readable.has_value())) {
+  if (!last || *last != request || last->is_merged != (elsewhere != nullptr) || last->scope != c.scope)
     last = {request.query, request.syntax,    request.typos,       request.as_you_type,
-            std::nullopt,  c.words_to_mark(), elsewhere != nullptr};
-    if (readable) last->readable = *readable;
-  }
+            c.scope,       c.words_to_mark(), elsewhere != nullptr};
   add(or_null(last->query));
 }
 

@@ -47,7 +47,7 @@ private:
   bool is_full() const { return best_.size() == depth_; }
 
   bool is_worth_a_walk(std::size_t depth) const {
-    if (p_.readable || ceiling_ < of_.near.floor || (p_.wants_text() && p_.request.vector_weight == 0))
+    if (p_.is_restricted || ceiling_ < of_.near.floor || (p_.wants_text() && p_.request.vector_weight == 0))
       return false;
     auto compared = left_;
     compared.intersect(of_.with_vector);
@@ -173,7 +173,7 @@ private:
   const search_plan& p_;
   slot_set left_; ///< not yet offered or ruled out
   std::size_t depth_;
-  double ceiling_; ///< of the similarities of those
+  double ceiling_;                 ///< of the similarities of those
   bool are_nearest_ = false;       ///< those that are offered now may be above the ceiling
   std::vector<candidate> waiting_; ///< to be compared with the query
   hit_list best_;                  ///< a heap with the worst on top

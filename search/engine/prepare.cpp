@@ -31,6 +31,7 @@ std::optional<search_result> missing_input(const search_context& c) {
       return bad_search(part, subject + " the text index, which this node does not keep");
     };
     if (!request.filter.empty()) return refuse("filter", "a filter needs");
+    if (!request.token_filter.empty()) return refuse("filter", "the filter of a token needs");
     if (!request.facets.empty()) return refuse("facets", "facets need");
     if (!request.distinct.empty()) return refuse("distinct");
     if (request.near || request.box) return refuse(request.near ? "near" : "box");
@@ -194,46 +195,33 @@ void apply_rules(const search_context& c, const std::optional<query_node>& query
 
 /// The plan depends on all values, so it would tell of those that the caller may not read.
 bool shows_plan(const search_context& c) {
-  return c.request.explain && !c.readable;
+  return c.request.explain && !c.is_restricted;
 }
 
-/// Selects the documents with these keys. If they are a large part of all, listing them would be most of the
-/// work of each narrow search, so a view of them is kept.
-void select_keys(const search_context& c, const key_ranges& keys, planned_filter& out) {
-  const auto& docs = c.index.docs;
-  if (!c.index.text || !c.caches->views.has(keys)) {
-    out.within = std::make_shared<const doc_set>(docs.with_keys(keys, c.pacing));
-    if (!c.index.text || out.within->size() < std::max(c.index.settings.ordered_facts_min, docs.size() / 64))
-      return;
-  }
-  const auto& view = c.caches->views.of(keys, docs, c.inverted(), c.pacing, c.caches->postings);
-  const std::shared_ptr<void> no_owner;
-  out.within = {no_owner, view.visible_documents()};
-  out.unfiltered = {no_owner, view.visible()};
-}
-
-/// Selects by keys alone, which needs no text index.
+/// Selects by keys alone. With a text index, the view has already left out what lacks the prefix.
 planned_filter plan_keys(const search_context& c) {
   planned_filter out;
   const auto& prefix = c.request.prefix;
-  if (c.request.like) out.liked = c.index.docs.find(*c.request.like);
+  const auto& docs = c.index.docs;
+  if (c.request.like) out.liked = docs.find(*c.request.like);
   if (c.request.keys) {
     doc_set named;
     for (const auto& key : *c.request.keys) {
       c.pacing.spend(100);
       if (!key.starts_with(prefix) || (c.readable && !c.readable->contains(key))) continue;
-      if (const auto d = c.index.docs.find(key)) named.insert(*d);
+      if (const auto d = docs.find(key); d && (!c.scope || c.view()->visible_documents()->contains(*d)))
+        named.insert(*d);
     }
-    out.within = std::make_shared<const doc_set>(std::move(named));
-  } else if (!prefix.empty() || (c.readable && !c.index.text)) {
-    select_keys(c, c.readable ? c.readable->with_prefix(prefix) : key_ranges{{prefix}}, out);
+    if (c.index.text) out.unfiltered = slots_of(named, c.slots(), c.pacing);
+    out.within = std::move(named);
+  } else if (!c.index.text && (c.readable || !prefix.empty())) {
+    out.within =
+        docs.with_keys(c.readable ? c.readable->with_prefix(prefix) : key_ranges{{prefix}}, c.pacing);
   }
-  if (!out.within) return out;
-  if (c.index.text && !out.unfiltered)
-    out.unfiltered = std::make_shared<const slot_set>(slots_of(*out.within, c.slots(), c.pacing));
-  if (shows_plan(c))
-    out.steps.push_back(
-        {c.request.keys ? plan_step::way::keys : plan_step::way::prefix, {}, out.within->size()});
+  if (shows_plan(c) && (c.request.keys || !prefix.empty()))
+    out.steps.push_back({c.request.keys ? plan_step::way::keys : plan_step::way::prefix,
+                         {},
+                         out.within ? out.within->size() : c.view()->documents()});
   return out;
 }
 

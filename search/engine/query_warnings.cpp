@@ -32,7 +32,7 @@ std::optional<std::string> unsearched_value(const search_plan& p) {
   if (!number && !may_be_string) return std::nullopt;
   query_node equal;
   const auto is_found = [&] {
-    return p.index.text->matches_at_least(p.matching(equal, p.filter.unfiltered.get()), 1);
+    return p.index.text->matches_at_least(p.matching(equal, or_null(p.filter.unfiltered)), 1);
   };
   const auto advice = [&](const std::string& value) {
     const auto& name = equal.field;
@@ -69,7 +69,8 @@ std::optional<std::string> lost_leading_zero(const search_plan& p) {
   equal.tag = query_node::type::number;
   equal.field = typed->field;
   equal.number = parse_json_number(typed->text.substr(typed->text.find_first_not_of('0'))).value();
-  if (!p.index.text->matches_at_least(p.matching(equal, p.filter.unfiltered.get()), 1)) return std::nullopt;
+  if (!p.index.text->matches_at_least(p.matching(equal, or_null(p.filter.unfiltered)), 1))
+    return std::nullopt;
   return "filter: " + typed->text + " is a string, but " + quoted_key(equal.field) + " has the number " +
          to_text(equal.number) + "; leave out the leading zeros";
 }
@@ -92,7 +93,7 @@ std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool
     return out;
   const auto has_match = [](const search_plan& p) {
     const auto& words = p.query.all_words ? *p.query.all_words : *p.query.tree;
-    return p.index.text->matches_at_least(p.matching_in_fields(words, p.filter.unfiltered.get()), 1);
+    return p.index.text->matches_at_least(p.matching_in_fields(words, or_null(p.filter.unfiltered)), 1);
   };
   const bool may_lack_words =
       found_nothing || first.wants_vectors() ||

@@ -9,20 +9,25 @@ namespace troupe::search {
 search_context::search_context(const engine_indexes& in, const search_request& asked, const key_ranges* keys,
                                workspace& used, const known_elsewhere* elsewhere)
     : index(in), vectors(in.vectors ? &*in.vectors : nullptr), request(asked),
-      readable(keys && !keys->all() ? keys : nullptr), space(used), pacing(used.pacing()),
-      elsewhere_(elsewhere) {
+      readable(keys && !keys->all() ? keys : nullptr), is_restricted(readable || !asked.token_filter.empty()),
+      space(used), pacing(used.pacing()), elsewhere_(elsewhere) {
   if (!index.text) return;
   for (const auto& field : request.fields)
     fields.push_back(read_weighted_field(field));
   const auto& key = index.settings.scope.synonyms_key;
-  if (index.synonym_rules && (!readable || key.empty() || readable->contains(key)))
-    synonyms_ = &*index.synonym_rules;
+  // The value of that key is not indexed, so no filter lets it pass.
+  const bool reads_synonyms =
+      key.empty() || (request.token_filter.empty() && (!readable || readable->contains(key)));
+  if (index.synonym_rules && reads_synonyms) synonyms_ = &*index.synonym_rules;
   caches = &space.caches_of(index.cache_owner, index.settings.text->words);
   inverted_ = &index.text->inverted();
-  if (readable)
-    readable_view_ = &caches->views.of(*readable, index.docs, inverted(), pacing, caches->postings);
-  else
+  if (!is_restricted && (request.prefix.empty() || index.docs.is_within(request.prefix))) {
     whole_view_.emplace(inverted(), pacing, &caches->postings);
+    return;
+  }
+  scope = {readable ? readable->with_prefix(request.prefix) : key_ranges{{request.prefix}},
+           request.token_filter};
+  readable_view_ = &caches->views.of(*scope, index, words(), pacing, caches->postings);
 }
 
 std::variant<query_node, query_problem> search_context::read_query() const {

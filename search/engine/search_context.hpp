@@ -9,13 +9,13 @@
 
 namespace troupe::search {
 
-/// One engine as one request sees it. view(), known() and the queries that it parses tell nothing of keys
-/// that the caller may not read; `index`, `vectors`, inverted() and slots() are not restricted. It refers to
-/// its arguments, and is valid until the engine changes.
+/// One engine as one request sees it. view(), known() and the queries that it parses tell nothing of values
+/// that the caller may not read, or that lack the prefix of the request. `index`, `vectors`, inverted() and
+/// slots() are not restricted. It refers to its arguments, and is valid until the engine changes.
 class search_context {
 public:
   /// `keys` are those that the caller may read; null allows all. `elsewhere` is null unless other engines
-  /// take part in the search. For a caller who may not read all keys, it makes or updates a view in the
+  /// take part in the search. If the search sees only some values, it makes or updates a view in the
   /// workspace, which may take long and reports to its pace.
   search_context(const engine_indexes& in, const search_request& asked, const key_ranges* keys,
                  workspace& used, const known_elsewhere* elsewhere = nullptr);
@@ -53,7 +53,9 @@ public:
   const engine_indexes& index;
   const vector_index* vectors; ///< those of `index`, or search_source::no_vectors; null: there are none
   const search_request& request;
-  const key_ranges* readable; ///< null if, and only if, the caller may read all keys
+  const key_ranges* readable;      ///< null if, and only if, the caller may read all keys
+  bool is_restricted;              ///< `readable` or the filter of a token hides values from the caller
+  std::optional<view_scope> scope; ///< that of view(); none if it has all documents
   workspace& space;
   pace pacing;
   workspace::caches* caches = nullptr; ///< null without a text index
@@ -63,7 +65,7 @@ private:
   const known_elsewhere* elsewhere_;
   const synonyms* synonyms_ = nullptr; ///< null if there are none, or the caller may not read their key
   const inverted_index* inverted_ = nullptr;
-  const index_view* readable_view_ = nullptr; ///< set if `readable` is; the workspace owns it
+  const index_view* readable_view_ = nullptr; ///< set if `scope` is; the workspace owns it
   std::optional<index_view> whole_view_;      ///< set otherwise
 };
 

@@ -32,11 +32,12 @@ struct planned_query {
   bool needs_words = false; ///< hybrid: meaning alone makes no value a hit
 };
 
-/// The documents that may be hits. A set that is none or null excludes no readable document.
+/// The documents that may be hits. A set that is none or null excludes no document of the view.
 struct planned_filter {
-  // These two may belong to a view in the workspace.
-  std::shared_ptr<const doc_set> within;      ///< readable, with the prefix, and among search_request::keys
-  std::shared_ptr<const slot_set> unfiltered; ///< the same as slots
+  /// Those of search_request::keys that the view has. Without a text index there is no view, and it also
+  /// stands for the prefix and the readable keys.
+  std::optional<doc_set> within;
+  std::optional<slot_set> unfiltered; ///< the same as slots
   /// Those of them that the filter, `near`, `box` and hiding rules leave. In a text search without rules, it
   /// may lack those that do not match the query.
   std::optional<slot_set> filtered;
@@ -47,12 +48,12 @@ struct planned_filter {
   std::vector<plan_step> steps; ///< for search_result::plan
 
   /// Returns the slots that may be hits, or null if all readable ones may.
-  const slot_set* passing() const { return filtered ? &*filtered : unfiltered.get(); }
+  const slot_set* passing() const { return filtered ? &*filtered : or_null(unfiltered); }
   /// Returns the slots among which matches are counted for search_request::fill; null stands for all readable
   /// ones. By default `fill` ignores the filter, or filtering by a facet value would find more than the facet
   /// has counted.
   const slot_set* counted_for_fill(const search_request& request) const {
-    return !request.fill || request.fill_before_filter ? unfiltered.get() : passing();
+    return !request.fill || request.fill_before_filter ? or_null(unfiltered) : passing();
   }
 };
 

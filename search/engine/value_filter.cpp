@@ -16,13 +16,20 @@ constexpr std::size_t document_cost = 1024;
 
 } // namespace
 
+value_filter value_filter::for_tokens() {
+  value_filter made{{}};
+  made.is_for_tokens_ = true;
+  return made;
+}
+
 result<query_node> value_filter::parse(std::string_view filter) {
   if (!index_) {
     auto made = text_index::make(settings_);
     if (!made) return made.error();
     index_ = std::move(*made);
   }
-  auto parsed = parse_filter(filter, index_->words());
+  auto parsed =
+      is_for_tokens_ ? parse_token_filter(filter, index_->words()) : parse_filter(filter, index_->words());
   if (auto* wrong = std::get_if<query_problem>(&parsed)) return error{errc::invalid_argument, wrong->detail};
   return std::get<query_node>(std::move(parsed));
 }
@@ -30,6 +37,9 @@ result<query_node> value_filter::parse(std::string_view filter) {
 doc_id value_filter::document_of(const key_value& value, const collection_settings& fields) {
   for (doc_id d = 0; d < documents_.size(); ++d)
     if (documents_[d].first == value.mod_revision && documents_[d].second == value.key) return d;
+  auto content = extract({value.key, value.value.loaded().view(), value.type, value.mod_revision},
+                         searched_names(fields), html_fields(fields), {}, infix_names(fields));
+  if (is_for_tokens_) content.texts.clear();
   newest_ = 1 - newest_;
   // Only at every second value: two large ones would drive each other out.
   if (newest_ == 0 && bytes_ > bytes_per_index) {
@@ -40,8 +50,7 @@ doc_id value_filter::document_of(const key_value& value, const collection_settin
   ++analysed_;
   bytes_ += document_cost + value.value.size();
   documents_[newest_] = {value.mod_revision, value.key};
-  index_->put(newest_, extract({value.key, value.value.loaded().view(), value.type, value.mod_revision},
-                               searched_names(fields), html_fields(fields), {}, infix_names(fields)));
+  index_->put(newest_, content);
   return newest_;
 }
 

@@ -19,6 +19,8 @@ namespace troupe::search {
 class value_filter {
 public:
   explicit value_filter(text_settings settings) : settings_(std::move(settings)) {}
+  /// Makes one for the filters of signed tokens, which need no words. parse() is then parse_token_filter().
+  static value_filter for_tokens();
 
   /// errc::invalid_argument: the text is no filter (docs/reference/queries.md), or the settings name an
   /// unknown language.
@@ -35,6 +37,7 @@ private:
   doc_id document_of(const key_value& value, const collection_settings& fields);
 
   text_settings settings_;
+  bool is_for_tokens_ = false;
   std::optional<text_index> index_;
   std::array<std::pair<revision_t, std::string>, 2> documents_; ///< what the index has, by doc_id
   doc_id newest_ = 0;

@@ -57,7 +57,7 @@ std::optional<double> estimated_floor(const search_plan& p) {
     return sample.size() < floor_sample_max;
   };
   // Document numbers depend on values that the caller may not read.
-  const bool by_key = p.readable || p.index.docs.size() <= sampled_by_key_max;
+  const bool by_key = p.is_restricted || p.index.docs.size() <= sampled_by_key_max;
   if (by_key && p.caches && p.caches->floor_puts == p.vectors->puts() &&
       candidates.is_copy_of(p.caches->floor_candidates))
     sample = p.caches->floor_documents;
@@ -98,7 +98,7 @@ void count_similar(const search_plan& p, nearest_values& near) {
   const auto effort = is_quick ? quick_count : thorough_count;
   const auto vectors = near.candidates.size() * index.vectors() / index.documents();
   // The graph lacks the vectors that wait, and has those that the caller may not read.
-  near.is_cut = !p.readable && index.waiting() < vectors / 8 &&
+  near.is_cut = !p.is_restricted && index.waiting() < vectors / 8 &&
                 vectors * index.settings().dimension > effort.scanned_numbers;
   const auto query = index.probe(request.vector);
   similar = near.is_cut
@@ -109,12 +109,12 @@ void count_similar(const search_plan& p, nearest_values& near) {
 } // namespace
 
 const doc_set* allowed_documents(const search_plan& p) {
-  return p.readable && !p.filter.within ? p.view()->visible_documents() : p.filter.within.get();
+  return p.scope && !p.filter.within ? p.view()->visible_documents() : or_null(p.filter.within);
 }
 
 /// A walk costs in proportion to its depth, and the comparisons after it to the size divided by that depth.
 std::size_t walk_depth(const search_plan& p, std::size_t depth) {
-  const auto size = p.readable ? 0 : p.vectors->documents();
+  const auto size = p.is_restricted ? 0 : p.vectors->documents();
   return std::max({std::size_t{64}, static_cast<std::size_t>(std::sqrt(size) / 2), depth + depth / 2});
 }
 
@@ -127,9 +127,9 @@ result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t 
     among = &others;
   }
   // What a walk through the graph misses depends on all vectors in it.
-  return p.readable ? p.vectors->search_exactly(p.request.vector, depth, among, p.pacing)
-                    : p.vectors->search(p.request.vector, depth, among, p.pacing, &p.space.walk(),
-                                        {p.request.ef, estimates});
+  return p.is_restricted ? p.vectors->search_exactly(p.request.vector, depth, among, p.pacing)
+                         : p.vectors->search(p.request.vector, depth, among, p.pacing, &p.space.walk(),
+                                             {p.request.ef, estimates});
 }
 
 result<std::vector<vector_hit>> relevant_range(const search_plan& p) {

@@ -29,7 +29,7 @@ public:
     search_syntax syntax;
     bool typos;
     bool as_you_type;
-    std::optional<key_ranges> readable;
+    std::optional<view_scope> scope;
     std::optional<query_node> query;
     bool is_merged; ///< other engines were searched too
 

@@ -17,12 +17,17 @@ index_view::index_view(const inverted_index& index, const doc_set& visible, pace
 
 /// A put takes a new slot and deletes the former one, and a deleted slot keeps its content until the slots
 /// are renumbered. So the slot table shows all changes, and writes need not know of views.
-bool index_view::catch_up(const std::function<bool(doc_id)>& is_visible) {
+bool index_view::catch_up(const std::function<bool(doc_id)>& is_visible,
+                          const std::function<slot_set(const slot_set&)>& passing) {
   const auto& table = index_.slots();
   auto& seen = *some_;
   if (table.renumberings() != seen.renumberings || table.end() - seen.end > documents()) return false;
   if (table.end() == seen.end && table.documents() == seen.documents) return true;
   pacing_.spend(100 * std::size_t{table.end() - seen.end} + 3 * seen.slots.elements());
+  slot_set added(table.end());
+  for (auto s = seen.end; s < table.end(); ++s)
+    if (table.live(s) && is_visible(table.doc(s))) added.insert(s);
+  if (passing && added.count() > 0) added = passing(added);
   auto gone = seen.slots;
   auto live = seen.slots;
   live.keep_live(table);
@@ -34,12 +39,11 @@ bool index_view::catch_up(const std::function<bool(doc_id)>& is_visible) {
     remove(s);
   });
   seen.slots.grow(table.end());
-  for (auto s = seen.end; s < table.end(); ++s)
-    if (table.live(s) && is_visible(table.doc(s))) {
-      seen.slots.insert(s);
-      seen.docs.insert(table.doc(s));
-      add(s);
-    }
+  added.each([&](slot_t s) {
+    seen.slots.insert(s);
+    seen.docs.insert(table.doc(s));
+    add(s);
+  });
   note_slot_table();
   return true;
 }

@@ -37,8 +37,10 @@ public:
 
   /// Follows the changes of the index, with time for each document that was put since the last call. False
   /// if a new view is needed or takes less time; this one must not be used then. Precondition: the view has
-  /// only some documents.
-  bool catch_up(const std::function<bool(doc_id)>& is_visible);
+  /// only some documents. `passing`, if set, gets the new slots that are visible, and returns those that stay
+  /// so.
+  bool catch_up(const std::function<bool(doc_id)>& is_visible,
+                const std::function<slot_set(const slot_set&)>& passing = {});
 
   const inverted_index& index() const { return index_; }
   const pace& pacing() const { return pacing_; }

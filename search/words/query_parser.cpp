@@ -347,6 +347,14 @@ bool has_empty_element(json_cursor& in, int depth_left = 2) {
   return has_empty;
 }
 
+std::variant<query_node, query_problem> parse_whole(std::string_view text, analyzer& words,
+                                                    std::optional<std::int64_t> now_ms) {
+  if (json_cursor in{text}; is_json_filter(text) && has_empty_element(in))
+    return query_problem{"An array or one of its elements is empty.", 0,
+                         static_cast<std::uint32_t>(text.size())};
+  return parse(text, words, parser::purpose::whole_filter, now_ms);
+}
+
 } // namespace
 
 std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words,
@@ -371,12 +379,23 @@ std::variant<query_node, query_problem> parse_search_filter(std::string_view tex
 }
 
 std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
-
                                                            std::int64_t now_ms) {
-  if (json_cursor in{text}; is_json_filter(text) && has_empty_element(in))
-    return query_problem{"An array or one of its elements is empty.", 0,
+  return parse_whole(text, words, now_ms);
+}
+
+std::variant<query_node, query_problem> parse_token_filter(std::string_view text, analyzer& words) {
+  auto read = parse_whole(text, words, std::nullopt);
+  const auto* tree = std::get_if<query_node>(&read);
+  if (tree == nullptr) return read;
+  if (const auto* found = find_node(*tree, matches_words))
+    return query_problem{
+        "It may only compare whole values, as in team=sales or team=\"inside sales\", and not "
+        "look for words.",
+        found->begin, found->end};
+  if (!has_condition(*tree))
+    return query_problem{"It has no condition; * stands for all values.", 0,
                          static_cast<std::uint32_t>(text.size())};
-  return parse(text, words, parser::purpose::whole_filter, now_ms);
+  return read;
 }
 
 } // namespace troupe::search

@@ -31,5 +31,8 @@ std::variant<query_node, query_problem> parse_search_filter(std::string_view tex
 /// of an array.
 std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
                                                            std::int64_t now_ms);
+/// The filter of a signed token. It may only compare, and not with `now`, so that it judges a value alike
+/// wherever and whenever it is asked.
+std::variant<query_node, query_problem> parse_token_filter(std::string_view text, analyzer& words);
 
 } // namespace troupe::search

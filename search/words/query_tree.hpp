@@ -85,6 +85,14 @@ inline const query_node* find_node(const query_node& tree, bool (*fits)(const qu
   return nullptr;
 }
 
+/// Returns whether the tree asks anything of a value.
+inline bool has_condition(const query_node& tree) {
+  return find_node(tree, [](const query_node& n) {
+           using enum query_node::type;
+           return n.tag != all_of && n.tag != any_of && n.tag != everything && n.tag != nothing;
+         }) != nullptr;
+}
+
 /// Limits of one query, beside limits::search_query_bytes_max. A query beyond them is refused as too complex.
 inline constexpr std::size_t query_nodes_max = 256;
 inline constexpr std::size_t query_depth_max = 32;

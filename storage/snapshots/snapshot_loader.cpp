@@ -241,8 +241,8 @@ void snapshot_loader::impl::read_access(input_archive& in) {
 
 void snapshot_loader::impl::read_access_item(input_archive& in) {
   // reset_administrator may add a user and a token to a full table.
-  constexpr auto items_max =
-      limits::roles_max + limits::users_max + limits::tokens_max + limits::evictable_tokens_max + 2;
+  constexpr auto items_max = limits::roles_max + limits::users_max + limits::tokens_max +
+                             limits::evictable_tokens_max + limits::signing_keys_max + 2;
   require(access.version && access_items.size() < items_max, "a role, user or token too many");
   in >> access_items.emplace_back(); // as of the first level
   if (auto* token = std::get_if<add_token>(&access_items.back());

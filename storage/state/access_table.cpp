@@ -2,7 +2,9 @@
 
 #include "base/one_of.hpp"
 #include "command/limits.hpp"
+#include "command/query.hpp"
 #include "command/role_keys.hpp"
+#include "storage/state/sorted_rows.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -62,52 +64,32 @@ struct known_token : add_token {
   user_id owner; ///< every request looks the user up, and numbers are compared faster than names
 };
 
-std::string_view row_key(const access_role& role) {
-  return role.name;
-}
-std::string_view row_key(const known_user& user) {
-  return user.name;
-}
-caller_id row_key(const add_token& token) {
-  return token.hash.id();
-}
-
-/// Rows in the order of their keys. A copy shares them.
-template <class Row>
-struct sorted_rows {
-  using key_type = decltype(row_key(std::declval<Row>()));
-  std::vector<std::shared_ptr<const Row>> rows;
-
-  auto place_of(key_type key) const {
-    return std::ranges::lower_bound(rows, key, {}, [](auto& row) { return row_key(*row); });
+/// Gives the key by which each kind of row is sorted.
+struct row_key {
+  std::string_view operator()(const access_role& role) const { return role.name; }
+  std::string_view operator()(const known_user& user) const { return user.name; }
+  caller_id operator()(const add_token& token) const { return token.hash.id(); }
+  std::pair<std::string_view, std::string_view> operator()(const signing_key& key) const {
+    return {key.user, key.id};
   }
-  const Row* find(key_type key) const {
-    const auto place = place_of(key);
-    return place != rows.end() && row_key(**place) == key ? place->get() : nullptr;
-  }
-  void put(Row row) {
-    erase(row_key(row));
-    const auto place = place_of(row_key(row));
-    rows.insert(place, std::make_shared<const Row>(std::move(row)));
-  }
-  bool erase(key_type key) {
-    if (!find(key)) return false;
-    rows.erase(place_of(key));
-    return true;
-  }
-  void erase_if(auto is_it) {
-    std::erase_if(rows, [&](auto& row) { return is_it(*row); });
-  }
-  std::size_t count_if(auto is_it) const {
-    return static_cast<std::size_t>(std::ranges::count_if(rows, [&](auto& row) { return is_it(*row); }));
-  }
-  bool follows_all(key_type key) const { return place_of(key) == rows.end(); }
 };
 
+/// Describes what a signed token may read as a role.
+access_role role_of_token(const key_ranges& readable) {
+  access_role role{"token"};
+  for (const auto& keys : readable.ranges())
+    if (keys.end == prefix_end(keys.start))
+      role.read.push_back(keys.start);
+    else
+      role.read_ranges.push_back(keys);
+  return role;
+}
+
 struct access_rows {
-  sorted_rows<known_role> roles;
-  sorted_rows<known_user> users;
-  sorted_rows<known_token> tokens;
+  sorted_rows<known_role, row_key> roles;
+  sorted_rows<known_user, row_key> users;
+  sorted_rows<known_token, row_key> tokens;
+  sorted_rows<signing_key, row_key> signing_keys;
   std::vector<const known_user*> users_by_id; ///< as of the last index_users()
 
   void index_users() {
@@ -184,6 +166,7 @@ struct access_rows {
   }
   outcome apply(const remove_user& gone, index_t) {
     tokens.erase_if([&](auto& token) { return token.user == gone.name; });
+    signing_keys.erase_if([&](auto& key) { return key.user == gone.name; });
     return users.erase(gone.name) ? outcome::applied : outcome::user_unknown;
   }
 
@@ -225,11 +208,26 @@ struct access_rows {
     return tokens.erase(gone.id) ? outcome::applied : outcome::token_unknown;
   }
 
+  outcome apply(const signing_key& added, index_t) {
+    if (!users.find(added.user)) return outcome::user_unknown;
+    if (const auto* known = signing_keys.find({added.user, added.id}))
+      return *known == added ? outcome::applied : outcome::signing_key_exists;
+    const auto own = signing_keys.count_if([&](auto& key) { return key.user == added.user; });
+    if (own >= limits::user_signing_keys_max || signing_keys.rows.size() >= limits::signing_keys_max)
+      return outcome::signing_keys_full;
+    signing_keys.put(added);
+    return outcome::applied;
+  }
+  outcome apply(const remove_signing_key& gone, index_t) {
+    return signing_keys.erase({gone.user, gone.id}) ? outcome::applied : outcome::signing_key_unknown;
+  }
+
   /// Works in a full table too, which then has one user and one token more than the limits.
   outcome apply(const reset_administrator& reset, index_t entry) {
     const auto& name = reset.token.user;
     store({user_or_new(name, entry).id, name, {name}, {}});
     tokens.erase_if([&](auto& token) { return token.user == name; });
+    signing_keys.erase_if([&](auto& key) { return key.user == name; });
     store_token(reset.token);
     return outcome::applied;
   }
@@ -287,9 +285,9 @@ struct access_rows {
     return on ||
            users.count_if([&](auto& user) { return user.has_role(role.name) && administers(user); }) > 0;
   }
-  bool
-  is_on_after(const one_of<remove_role, remove_user, add_token, remove_token, edit_user, edit_role> auto&,
-              bool on) const {
+  bool is_on_after(const one_of<remove_role, remove_user, add_token, remove_token, edit_user, edit_role,
+                                signing_key, remove_signing_key> auto&,
+                   bool on) const {
     return on;
   }
 
@@ -309,6 +307,10 @@ struct access_rows {
     store_token(std::move(one));
     return true;
   }
+  bool load(signing_key&& one, index_t version) {
+    return signing_keys.follows_all({one.user, one.id}) && validate({one}) &&
+           apply(one, version) == outcome::applied;
+  }
 };
 
 } // namespace
@@ -317,6 +319,14 @@ struct access_table::content : access_rows {};
 
 bool access_rights::has(permission p) const {
   return includes(cluster, p);
+}
+
+party_id access_rights::party() const {
+  if (!token) return party_id{user.value};
+  fingerprint print;
+  print.number(user.value);
+  print.bytes(token->claims.subject);
+  return party_id{print.value()};
 }
 
 const access_table::content& access_table::now() const {
@@ -329,6 +339,26 @@ const access_rights* access_table::rights_of(caller_id caller) const {
   const auto* user = now().user_of(caller);
   if (!user) return nullptr;
   return on_since_ ? &user->rights : &user->rights_while_off;
+}
+
+std::shared_ptr<const access_rights> access_table::rights_of(const principal& caller) const {
+  if (!caller.token) return {std::shared_ptr<void>{}, rights_of(caller.id)};
+  const auto& claims = caller.token->claims;
+  const auto* key = now().signing_keys.find({claims.user, claims.key_id});
+  if (key == nullptr || !caller.token->is_signed_by(*key).value_or(false)) return nullptr;
+  const auto& user = *now().users.find(claims.user);
+  const auto& granted = (on_since_ ? user.rights : user.rights_while_off).read;
+  const auto is_granted = [&](const auto& keys) { return granted.covers(keys.start, keys.end); };
+  access_rights rights{user.id, user.name, {}, {}, {}, caller.token};
+  rights.read.add(std::ranges::all_of(claims.read.ranges(), is_granted)
+                      ? granted_keys::shared_ranges{caller.token, &claims.read}
+                      : std::make_shared<const key_ranges>(claims.read.intersection(*granted.merged())));
+  return std::make_shared<const access_rights>(std::move(rights));
+}
+
+shared_signing_key access_table::signing_key_of(std::string_view user, std::string_view id) const {
+  const auto& keys = now().signing_keys;
+  return keys.find({user, id}) ? *keys.place_of({user, id}) : nullptr;
 }
 
 std::map<user_id, const access_rights*> access_table::rights_of_users() const {
@@ -349,20 +379,28 @@ std::optional<caller_id> access_table::certified_caller(std::string_view name) c
   return token(caller) ? std::nullopt : std::optional{caller};
 }
 
-std::string access_table::name_of(caller_id caller) const {
+std::string access_table::name_of(const principal& who) const {
+  if (who.token) return who.token->claims.user + "/" + quoted_key(who.token->claims.subject);
+  const auto caller = who.id;
   if (auto* found = token(caller)) return found->user + "/" + token_id_text(caller);
   if (auto* user = now().user_of(caller)) return user->name + "/certificate";
   return caller == member_caller ? "(member)" : "(anonymous)";
 }
 
-access_listing access_table::list(const access_request& asked, caller_id caller) const {
+access_listing access_table::list(const access_request& asked, const principal& caller) const {
   auto& c = now();
-  const auto& only = asked.own ? rights_of(caller)->name : asked.user;
+  const auto only = asked.own ? rights_of(caller)->name : asked.user;
   const bool all = !asked.own && only.empty();
   const auto* chosen = c.users.find(only);
   access_listing out;
   out.on = static_cast<bool>(on_since_);
   out.version = version_;
+  if (caller.token) {
+    out.roles = {role_of_token(*rights_of(caller)->read.merged())};
+    out.users = {{only, {out.roles.front().name}}};
+    out.own_token = caller.token;
+    return out;
+  }
   auto roles = c.roles;
   roles.put(admin_role());
   for (auto& role : roles.rows)
@@ -371,11 +409,13 @@ access_listing access_table::list(const access_request& asked, caller_id caller)
     if (!all && user.get() != chosen) continue;
     out.users.push_back(
         {user->name, user->roles, user->password.has_value(), {}, tag_of(user->roles, user->password)});
-    if (caller == member_caller) out.users.back().password = user->password;
+    if (caller.id == member_caller) out.users.back().password = user->password;
   }
   for (auto& t : c.tokens.rows)
     if (all || t->user == only)
       out.tokens.push_back({t->hash.id(), t->user, t->name, t->created_s, t->expires_s});
+  for (auto& key : c.signing_keys.rows)
+    if (all || key->user == only) out.signing_keys.push_back(*key);
   return out;
 }
 
@@ -408,7 +448,8 @@ outcome access_table::apply(const access_change& change, index_t entry) {
 }
 
 std::size_t access_table::items() const {
-  return now().roles.rows.size() + now().users.rows.size() + now().tokens.rows.size();
+  return now().roles.rows.size() + now().users.rows.size() + now().tokens.rows.size() +
+         now().signing_keys.rows.size();
 }
 
 access_table::item access_table::item_at(std::size_t place) const {
@@ -416,7 +457,9 @@ access_table::item access_table::item_at(std::size_t place) const {
   if (place < c.roles.rows.size()) return static_cast<const access_role&>(*c.roles.rows[place]);
   place -= c.roles.rows.size();
   if (place < c.users.rows.size()) return static_cast<const access_user&>(*c.users.rows[place]);
-  return static_cast<const add_token&>(*c.tokens.rows[place - c.users.rows.size()]);
+  place -= c.users.rows.size();
+  if (place < c.tokens.rows.size()) return static_cast<const add_token&>(*c.tokens.rows[place]);
+  return *c.signing_keys.rows[place - c.tokens.rows.size()];
 }
 
 result<access_table> access_table::load(index_t version, index_t on_since, std::vector<item> items,
@@ -424,7 +467,9 @@ result<access_table> access_table::load(index_t version, index_t on_since, std::
   auto loaded = std::make_shared<content>();
   for (auto& one : items)
     if (!std::visit([&](auto& row) { return loaded->load(std::move(row), version); }, one))
-      return error{errc::corrupt, "an invalid role, user or token"};
+      return error{errc::corrupt, "an invalid role, user, token or signing key"};
+  if (level < levels::signing_keys && !loaded->signing_keys.rows.empty())
+    return error{errc::corrupt, "a signing key below its feature level"};
   const bool must_be_on = level < levels::access_edits && loaded->users.count_if(content::administers) > 0;
   if (on_since > version || (on_since ? !loaded->can_be_administered() : must_be_on))
     return error{errc::corrupt, "access control does not fit the administrators"};

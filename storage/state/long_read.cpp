@@ -14,6 +14,7 @@ struct long_read::progress {
     std::int64_t now_ms = 0;
     std::optional<history_hold> pages; ///< of a later page, which may be of a state that has been replaced
     std::variant<range_page, query_result> page; ///< The result is the refusal of its revision.
+    bool is_one_step = false;
   };
   /// A transaction and how far it has come.
   struct of_transaction {
@@ -23,11 +24,9 @@ struct long_read::progress {
 
   static std::optional<result> advance(of_range& range, const state_parts& state, work_budget& step) {
     auto* page = std::get_if<range_page>(&range.page);
-    // The history keeps no vectors, so a plain page of the newest values with their vectors is read at once.
-    const auto& q = std::get<range_query>(range.asked);
     work_budget all;
-    if (page != nullptr && !page->advance(range.pages ? range.pages->keys() : *state.keys,
-                                          q.vectors && !q.at && !q.scans() ? all : step))
+    if (page != nullptr &&
+        !page->advance(range.pages ? range.pages->keys() : *state.keys, range.is_one_step ? all : step))
       return std::nullopt;
     auto found = page != nullptr ? page->take() : std::get<query_result>(range.page);
     if (!range.pages) state.complete(range.asked, range.now_ms, found);
@@ -47,16 +46,18 @@ struct long_read::progress {
 };
 
 long_read::long_read(const state_machine& machine, const range_query& q, std::int64_t now_ms,
-                     const history_hold* pages) {
+                     const history_hold* pages, const value_test& is_shown) {
   const auto oldest = pages != nullptr ? pages->revision() : machine.compacted();
   const auto newest = pages != nullptr ? pages->revision() : machine.revision();
   const auto at = q.at.value_or(newest);
   progress::of_range range{q, now_ms, {}, query_result{}};
+  // The history keeps no vectors, so a plain page of the newest values with their vectors is read at once.
+  range.is_one_step = q.vectors && !q.at && !q.scans() && !is_shown;
   if (pages != nullptr) range.pages.emplace(*pages);
   if (auto refused = refuse_revision(at, oldest, newest))
     range.page = *std::move(refused);
   else
-    range.page.emplace<range_page>(q, at, oldest);
+    range.page.emplace<range_page>(q, at, oldest, is_shown);
   progress_ =
       std::make_unique<progress>(std::move(range), pages != nullptr ? std::nullopt : std::optional{at});
 }

@@ -2,7 +2,7 @@
 
 #include "command/outcome.hpp"
 #include "command/query.hpp"
-#include "storage/state/work.hpp"
+#include "storage/state/value_test.hpp"
 
 #include <memory>
 #include <optional>
@@ -21,9 +21,9 @@ public:
   using result = std::variant<query_result, command_result>;
 
   /// `now_ms` is as in state_machine::run(). With `pages`, the range is read at the revision that this holds,
-  /// and without expiries or vectors.
+  /// and without expiries or vectors. `is_shown` is as for a range_page.
   long_read(const state_machine& machine, const range_query& q, std::int64_t now_ms,
-            const history_hold* pages);
+            const history_hold* pages, const value_test& is_shown = {});
   /// Precondition: the transaction only reads.
   long_read(const state_machine& machine, std::shared_ptr<const transaction> t);
   long_read(long_read&&) noexcept;

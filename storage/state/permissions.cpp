@@ -31,6 +31,7 @@ public:
 
   // Commands.
   bool may(const transaction& t) {
+    if (rights_.is_filtered()) return lacks("has a filter, and so may not run transactions");
     const auto is_denied = [this](const auto& part) { return !this->may(part.footprint()); };
     if (any_part(t, is_denied)) return false;
     const bool may_read_only = level >= levels::rich_transactions && !rights_.read.empty();
@@ -54,12 +55,12 @@ public:
   bool may(const collection_change&) { return has(permission::collections); }
   bool may(const access_change& change) { return may(change.what); }
   bool may(const one_of<access_role, remove_role, put_user, remove_user, add_token, edit_user, edit_role,
-                        switch_access> auto&) {
+                        switch_access, signing_key, remove_signing_key> auto&) {
     return has(permission::users);
   }
   bool may(const remove_token& gone) {
     const auto* token = table_.token(gone.id);
-    return (token && token->user == rights_.name) || has(permission::users);
+    return (token && !rights_.token && token->user == rights_.name) || has(permission::users);
   }
 
   // Requests.
@@ -69,10 +70,16 @@ public:
     return decoded ? may(decoded->body) : writes_some();
   }
   bool may(const read_request& read) { return may(read.body); }
-  bool may(const one_of<get_query, versions_query> auto& get) { return reads(key_span::one(get.key)); }
-  bool may(const one_of<range_query, directory_query, watch_request> auto& range) {
-    return reads(range.start, range.end);
+  bool may(const get_query& get) { return reads(key_span::one(get.key)) && (!get.at || reads_history()); }
+  bool may(const versions_query& get) { return reads(key_span::one(get.key)) && reads_history(); }
+  bool may(const range_query& range) {
+    return reads(range.start, range.end) && (!range.at || range.continues || reads_history());
   }
+  bool may(const directory_query& range) {
+    return reads(range.start, range.end) &&
+           (!rights_.is_filtered() || lacks("has a filter, and so may not list keys with a delimiter"));
+  }
+  bool may(const watch_request& watch) { return reads(watch.start, watch.end); }
   bool may(const search_request&) { return !rights_.read.empty() || lacks("may not read any key"); }
   bool may(const collections_request&) { return true; } // the answer has what the caller may see
   bool may(const one_of<status_request, verify_request, key_hash_request> auto&) {
@@ -88,7 +95,8 @@ public:
 
   bool reads(std::string_view start, std::string_view end) {
     return rights_.read.covers(start, end) ||
-           lacks("may not read " + all_keys(start, end) + "; name a prefix or range that its roles allow");
+           lacks("may not read " + all_keys(start, end) + "; name a prefix or range that " +
+                 (rights_.token ? "it allows" : "its roles allow"));
   }
 
 private:
@@ -109,6 +117,9 @@ private:
              lacks("may not write " + all_keys(keys.start, keys.end));
     return rights_.write.contains(keys.start) || lacks("may not write the key " + quoted_key(keys.start));
   }
+  bool reads_history() {
+    return !rights_.is_filtered() || lacks("has a filter, and so may not read old revisions");
+  }
   bool is_member() { return !rights_.user || lacks("is not a member of the cluster"); }
   bool writes_some() { return !rights_.write.empty() || lacks("may not write any key"); }
   bool has(permission p) {
@@ -119,47 +130,56 @@ private:
   const access_rights& rights_;
 };
 
-std::optional<refusal> check_caller(const access_table& table, caller_id caller, auto allowed,
+std::optional<refusal> check_caller(const access_table& table, const principal& caller, auto allowed,
                                     feature_level level = feature_level_newest) {
-  const auto* rights = table.rights_of(caller);
+  const auto rights = table.rights_of(caller);
   if (!rights) return unauthenticated(caller);
   if (!rights->user) return std::nullopt;
   permission_check check{table, *rights};
   check.level = level;
   if (allowed(check)) return std::nullopt;
-  return refusal{refusal_kind::forbidden, 0, "the user " + rights->name + " " + check.missing};
+  const auto who = rights->token ? "the signed token" : "the user " + rights->name;
+  return refusal{refusal_kind::forbidden, 0, who + " " + check.missing};
 }
 
 } // namespace
 
-refusal unauthenticated(caller_id caller) {
+refusal unauthenticated(const principal& caller) {
+  if (caller.token) {
+    const auto& claims = caller.token->claims;
+    return {refusal_kind::unauthenticated, 0,
+            "the user " + quoted_key(claims.user) + " (iss) has no signing key " + quoted_key(claims.key_id) +
+                " (kid); it was never added, or was removed"};
+  }
   return {refusal_kind::unauthenticated, 0,
-          caller == anonymous_caller ? std::string{token_is_missing}
-                                     : "the token is not known, or was revoked"};
+          caller.id == anonymous_caller ? std::string{token_is_missing}
+                                        : "the token is not known, or was revoked"};
 }
 
 std::optional<refusal> authorize(const access_table& table, const request& r, feature_level level) {
   return check_caller(
-      table, r.from.caller, [&](auto& check) { return check.may(r.body); }, level);
+      table, r.from.who(), [&](auto& check) { return check.may(r.body); }, level);
 }
 std::optional<refusal> authorize(const access_table& table, const command& c, feature_level level) {
   return check_caller(
       table, c.author, [&](auto& check) { return check.may(c.body); }, level);
 }
-std::optional<refusal> authorize(const access_table& table, caller_id caller, const transaction& t) {
+std::optional<refusal> authorize(const access_table& table, const principal& caller, const transaction& t) {
   return check_caller(table, caller, [&](auto& check) { return check.may(t); });
 }
-std::optional<refusal> authorize(const access_table& table, caller_id caller, const query& q) {
+std::optional<refusal> authorize(const access_table& table, const principal& caller, const query& q) {
   return check_caller(table, caller, [&](auto& check) { return check.may(q); });
 }
-std::optional<refusal> authorize(const access_table& table, caller_id caller, const search_request& s) {
+std::optional<refusal> authorize(const access_table& table, const principal& caller,
+                                 const search_request& s) {
   return check_caller(table, caller, [&](auto& check) { return check.may(s); });
 }
-std::optional<refusal> authorize(const access_table& table, caller_id caller, const collections_request& r) {
+std::optional<refusal> authorize(const access_table& table, const principal& caller,
+                                 const collections_request& r) {
   return check_caller(table, caller, [&](auto& check) { return check.may(r); });
 }
-std::optional<refusal> authorize_range(const access_table& table, caller_id caller, std::string_view start,
-                                       std::string_view end) {
+std::optional<refusal> authorize_range(const access_table& table, const principal& caller,
+                                       std::string_view start, std::string_view end) {
   return check_caller(table, caller, [&](auto& check) { return check.reads(start, end); });
 }
 

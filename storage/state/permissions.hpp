@@ -17,18 +17,19 @@ std::optional<refusal> authorize(const access_table& table, const request& r, fe
 /// For command::author. Both branches of a transaction count.
 std::optional<refusal> authorize(const access_table& table, const command& c, feature_level level);
 /// For a transaction that is run as a read.
-std::optional<refusal> authorize(const access_table& table, caller_id caller, const transaction& t);
-std::optional<refusal> authorize(const access_table& table, caller_id caller, const query& q);
-std::optional<refusal> authorize(const access_table& table, caller_id caller, const search_request& s);
-std::optional<refusal> authorize(const access_table& table, caller_id caller, const collections_request& r);
+std::optional<refusal> authorize(const access_table& table, const principal& caller, const transaction& t);
+std::optional<refusal> authorize(const access_table& table, const principal& caller, const query& q);
+std::optional<refusal> authorize(const access_table& table, const principal& caller, const search_request& s);
+std::optional<refusal> authorize(const access_table& table, const principal& caller,
+                                 const collections_request& r);
 /// For reading or watching all keys from `start` to `end`.
-std::optional<refusal> authorize_range(const access_table& table, caller_id caller, std::string_view start,
-                                       std::string_view end);
+std::optional<refusal> authorize_range(const access_table& table, const principal& caller,
+                                       std::string_view start, std::string_view end);
 
 /// Whether the results of the operations would tell of a key that the caller may only write.
 bool hides_results(const access_rights& rights, const transaction& t);
 
 /// The refusal of a caller without rights.
-refusal unauthenticated(caller_id caller);
+refusal unauthenticated(const principal& caller);
 
 } // namespace troupe::storage

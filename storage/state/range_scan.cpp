@@ -5,10 +5,12 @@
 
 namespace troupe::storage {
 
-range_selection::range_selection(const range_operation& wanted, revision_t at, room answer)
+range_selection::range_selection(const range_operation& wanted, revision_t at, room answer,
+                                 version_test is_shown)
     : cursor_(key_span::range(wanted.start, wanted.end), at, wanted.reverse), filter_(wanted.filter),
-      sort_(wanted.sort), reverse_(wanted.reverse), keys_only_(wanted.keys_only),
-      limit_(wanted.limit ? std::size_t{*wanted.limit} : SIZE_MAX), room_(answer) {}
+      is_shown_(std::move(is_shown)), sort_(wanted.sort), reverse_(wanted.reverse),
+      keys_only_(wanted.keys_only), limit_(wanted.limit ? std::size_t{*wanted.limit} : SIZE_MAX),
+      room_(answer) {}
 
 std::size_t range_selection::bytes_of(const item& one) const {
   return one.key.size() + (keys_only_ ? 0 : one.value->value.size()) + room_.item_charge;
@@ -63,6 +65,7 @@ void range_selection::add_sorted(std::string_view key, const version& v, work_bu
 bool range_selection::advance(const key_space& keys, scan_budget& budget, work_budget& step) {
   const auto consider = [&](std::string_view key, const version& v) {
     if (!filter_.accepts(v.create_revision, v.mod_revision)) return true;
+    if (is_shown_ && !is_shown_(key, v, step)) return true;
     ++matches_;
     if (!sorts()) return add_in_key_order(key, v, step);
     if (sort_ == sort_target::value && !budget.spend_bytes(v.value.size())) return false;

@@ -8,6 +8,7 @@
 #include "storage/state/key_space.hpp"
 #include "storage/state/work.hpp"
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -89,6 +90,9 @@ private:
   bool has_begun_ = false;
 };
 
+/// Returns whether a read may show this version of a key, and spends the work that it takes to tell.
+using version_test = std::function<bool(std::string_view key, const version&, work_budget&)>;
+
 /// Selects keys by the range, filter, order and limit of an operation, in steps. It holds no more of them
 /// than one answer can, however many it visits.
 class range_selection {
@@ -107,7 +111,8 @@ public:
     blob bytes = {};      ///< only for sorting by value
   };
 
-  range_selection(const range_operation& wanted, revision_t at, room answer);
+  /// With `is_shown`, it takes the keys that fail this test for absent.
+  range_selection(const range_operation& wanted, revision_t at, room answer, version_test is_shown = {});
 
   /// Returns whether the selection is complete. It is meaningless if the budget is exceeded.
   bool advance(const key_space& keys, scan_budget& budget, work_budget& step);
@@ -131,6 +136,7 @@ private:
 
   range_cursor cursor_;
   revision_filter filter_;
+  version_test is_shown_;
   sort_target sort_;
   bool reverse_;
   bool keys_only_;

@@ -20,7 +20,7 @@ MAY_INCLUDE = {
     "storage": ("base", "command"),
     "search": ("base", "command"),
     "config": ("base", "command"),
-    "messages": ("base", "command", "storage/state/change.hpp") + RAFT_VALUES,
+    "messages": ("base", "command", "storage/state/access_table.hpp", "storage/state/change.hpp") + RAFT_VALUES,
     "values": ("base", "command"),
     "actors": ("backup", "messages", "values") + PURE,
     # The external embedding service is an embedder like the built-in one, and cuts texts by the same rules.
@@ -37,6 +37,8 @@ MAY_INCLUDE = {
     "client/cli": ("backup", "program", "formats", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
                    # It draws tokens and hashes passwords itself, so that neither travels.
                    "net/secrets/secrets.hpp",
+                   # It makes signing keys and signs tokens, for trying.
+                   "net/jwt/",
                    "config/error_text.hpp",
                    # `troupe mcp` and `troupe login` use the HTTP port.
                    "net/curl/",
@@ -62,7 +64,7 @@ SUBFOLDER_MAY_INCLUDE = {
     "net/frontend": ("net/secrets", "net/transport/listener.hpp", "net/transport/node_budget.hpp"),
     "net/http": ("net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
                  "net/frontend/request_metrics.hpp", "net/frontend/request_order.hpp"),
-    "net/rest": ("net/http", "net/secrets", "net/frontend/lost_answer.hpp",
+    "net/rest": ("net/http", "net/jwt", "net/secrets", "net/frontend/lost_answer.hpp",
                  "net/frontend/passwords.hpp", "net/frontend/recent_metrics.hpp",
                  "net/frontend/reply_handler.hpp", "net/frontend/watch_sink.hpp"),
     # The tools of MCP are requests to the routes.
@@ -75,6 +77,7 @@ SUBFOLDER_MAY_INCLUDE = {
                  "net/frontend/request_metrics.hpp"),
     "net/curl": (),
     "net/embedding": ("net/curl",),
+    "net/jwt": (),
     "net/peers": ("net/tls",),
     "net/secrets": (),
     "net/tls": (),

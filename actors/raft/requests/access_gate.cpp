@@ -53,7 +53,7 @@ std::size_t command_bytes_of(const request& r) {
 /// Clients ask for the status by themselves, and do without it if their user may not see it.
 void deny(raft_context& ctx, const request& r, const answer_sink_actor& caller, refusal why) {
   if (why.kind != refusal_kind::forbidden || !std::holds_alternative<status_request>(r.body))
-    ctx.denials.add(ctx.facts.access, r.from.caller, why);
+    ctx.denials.add(ctx.facts.access, r.from.who(), why);
   ctx.answers.refuse(caller, r.id, std::move(why));
 }
 
@@ -77,6 +77,11 @@ node_progress access_gate::progress_for(const request& r) const {
 bool access_gate::newer_table_may_allow(const credentials& from) const {
   if (from.token && from.guard.refuses_credentials) return false;
   if (ctx_.options.allow_auth_disable && ctx_.has_leader()) return true;
+  if (from.jwt) {
+    const auto key = key_named_by(ctx_.facts.access, from);
+    return from.jwt->claims.problem_at(from.unix_ms).empty() &&
+           (!key || from.jwt->is_signed_by(*key) != false);
+  }
   return from.token ? !from.maybe_for_proxy : !from.certified_name.empty();
 }
 
@@ -129,6 +134,8 @@ void access_gate::ask_read_index() {
 void access_gate::decide(waiting_request& w) {
   caught_up_ = true;
   w.what.from.unix_ms += w.due.elapsed_ms(ctx_.now_ms); // the token has aged
+  // The front end verifies a signature, unless the key is newer than its table.
+  if (const auto key = key_named_by(ctx_.facts.access, w.what.from)) w.what.from.jwt->verify(key);
   if (auto why = check(w.what)) return deny(ctx_, w.what, w.caller, *std::move(why));
   if (lacks_floor(ctx_, w.what)) return ctx_.answers.refuse(w.caller, w.what.id, floor_not_reached(ctx_));
   if (auto why = unfit_vectors(ctx_, w.what))

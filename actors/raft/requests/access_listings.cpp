@@ -5,7 +5,7 @@
 namespace troupe {
 
 void access_listings::accept(const request& r, const access_request& asked, const answer_sink_actor& caller) {
-  wanted one{asked, r.from.caller, ctx_.facts.access, ctx_.facts.revision};
+  wanted one{asked, r.from.who(), ctx_.facts.access, ctx_.facts.revision};
   if (asked.own || !asked.user.empty() || (waiting_.size() == 0 && listed_bytes_ < bytes_per_period))
     ctx_.answers.add(caller, answer{r.id, list(one)});
   else

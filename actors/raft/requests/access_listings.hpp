@@ -24,7 +24,7 @@ public:
 private:
   struct wanted {
     access_request asked;
-    caller_id by;
+    principal by;
     storage::access_table table;
     revision_t revision;
   };

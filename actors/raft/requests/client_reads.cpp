@@ -70,7 +70,7 @@ void client_reads::keep_stale(std::vector<Routed>& list, Routed routed, std::siz
 }
 
 void client_reads::accept(const request& r, const read_request& q, const answer_sink_actor& caller) {
-  routed_query routed{caller, r.id, q.body, ctx_.due_in(r.timeout_ms), r.from.caller};
+  routed_query routed{caller, r.id, q.body, ctx_.due_in(r.timeout_ms), r.from.who()};
   routed.wait_for_revision = q.wait_for_revision;
   routed.local = r.local;
   if (q.mode == consistency::stale) {
@@ -92,7 +92,7 @@ bool client_reads::accept_read_only(const request& r, const write_request& w,
   if (queries_ >= ctx_.options.reads_max || (held != 0 && held + bytes > ctx_.options.writes_bytes_max)) {
     ctx_.answers.refuse(caller, r.id, overloaded());
   } else {
-    routed_query routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.caller};
+    routed_query routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.who()};
     const auto charged = std::make_shared<charged_transaction>(*std::move(t), bytes, read_only_bytes_);
     routed.read_only = std::shared_ptr<const transaction>{charged, &charged->what};
     if (r.local.without_leader) {
@@ -106,7 +106,7 @@ bool client_reads::accept_read_only(const request& r, const write_request& w,
 }
 
 void client_reads::accept(const request& r, const search_request& s, const answer_sink_actor& caller) {
-  routed_search routed{caller, r.id, s, ctx_.due_in(r.timeout_ms), r.from.caller};
+  routed_search routed{caller, r.id, s, ctx_.due_in(r.timeout_ms), r.from.who()};
   routed.is_probe = r.from.readiness_probe;
   // Later pages show results that were found with the first one, so there is nothing to confirm.
   if (s.freshness == consistency::stale || !s.cursor.empty()) {
@@ -122,7 +122,7 @@ void client_reads::accept(const request& r, const search_request& s, const answe
 void client_reads::accept(const request& r, const collections_request& c, const answer_sink_actor& caller) {
   if (searches_ >= ctx_.options.searches_max) return ctx_.answers.refuse(caller, r.id, overloaded());
   ++searches_;
-  routed_search routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.caller};
+  routed_search routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.who()};
   routed.listing = c;
   accepted_.searches.push_back(std::move(routed));
 }
@@ -134,7 +134,7 @@ void client_reads::accept_backup(const request& r, const answer_sink_actor& call
 }
 
 void client_reads::accept(const request& r, const watch_request& w, const answer_sink_actor& caller) {
-  routed_watch routed{caller, r.id, w, ctx_.due_in(r.timeout_ms), r.from.caller, r.local.without_leader};
+  routed_watch routed{caller, r.id, w, ctx_.due_in(r.timeout_ms), r.from.who(), r.local.without_leader};
   if (w.from && !ctx_.has_leader() && !r.local.without_leader) {
     // Cut off from the others this node would say for ever that nothing happens. Another one may know more.
     ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));

@@ -80,6 +80,7 @@ def test_the_console_passes_a_scenario_on_the_sample_data(play, data, scenario):
 def test_the_console_manages_users_and_signs_in_with_access_control(play, data):
     play("usersRolesAndTokens")
     play("expiredTokenKeepsAnEdit")
+    play("signingKeysAndSignedTokens")
     play("unreadableRulesStay")
     play("prefixesFollowAnOutage")
     play("signInWithoutQuorum")

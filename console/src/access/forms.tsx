@@ -1,17 +1,19 @@
-// Dialogs that make or change users, roles and tokens.
+// Dialogs that make or change users, roles, tokens and signing keys.
 
 import { useState } from "preact/hooks";
 import { type Bytes, fromWire, type WireKey } from "../lib/bytes";
 import { keysAsText, keysIn } from "../lib/lists";
 import * as actions from "../node/actions";
 import type { Role, RoleRange, User } from "../node/documents";
+import { useTask } from "../node/hooks";
 import { signIn } from "../node/monitor";
+import { Failure } from "../node/send";
 import { useSession } from "../node/session";
 import { ActionDialog } from "../ui/action_dialog";
-import { Check, Field, Select, toggled } from "../ui/controls";
+import { Check, Field, FileButton, Select, toggled } from "../ui/controls";
 import { Copyable } from "../ui/copy";
 import { Dialog } from "../ui/dialog";
-import { isTaken, Notice, Taken } from "../ui/feedback";
+import { Failed, isTaken, Notice, Taken } from "../ui/feedback";
 import { rangeShown } from "./ranges";
 
 export interface Ends {
@@ -24,7 +26,7 @@ const PERMISSIONS = {
   members: "members and the leader",
   snapshots: "backups, which have all keys",
   collections: "collections and their settings",
-  users: "users, roles and tokens",
+  users: "users, roles, tokens and signing keys",
 };
 
 interface UserProps extends Ends {
@@ -189,6 +191,58 @@ export function TokenForm({ users, onDone, onClose }: Ends & { users: User[] }) 
       <Select label="User" value={user} options={users.map((one) => [one.name, one.name])} onChange={setUser} />
       <Field label="Name" placeholder="token" hint="What it is for." value={name} onInput={setName} />
       <Field label="Valid for" required hint="Such as 12h or 90d." value={ttl} onInput={setTtl} />
+    </ActionDialog>
+  );
+}
+
+const KEY_FILE_BYTES_MAX = 16_384;
+
+/** Unlike File.text(), a FileReader also decodes UTF-16, in which PowerShell saves the output of a command. */
+function textOfKeyFile(file: File): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const refuse = (why: string) => reject(new Failure("refused", `${file.name} ${why}.`));
+    if (file.size > KEY_FILE_BYTES_MAX) return refuse("is too large for a public key");
+    const reader = new FileReader();
+    reader.onload = () => resolve(reader.result as string);
+    reader.onerror = () => refuse("cannot be read");
+    reader.readAsText(file);
+  });
+}
+
+export function SigningKeyForm({ users, ...ends }: Ends & { users: User[] }) {
+  const [user, setUser] = useState(users[0]?.name ?? "");
+  const [id, setId] = useState("");
+  const [pem, setPem] = useState("");
+  const reading = useTask();
+  const choose = (file: File | undefined) => file && reading.run(async () => setPem(await textOfKeyFile(file)));
+  // The node would refuse a private key too, but only after it has left this machine.
+  const isPrivate = pem.includes("PRIVATE KEY");
+  const action = actions.putSigningKey(user, id.trim(), pem);
+  return (
+    <ActionDialog title="New signing key" verb="Add" action={action} disabled={isPrivate} {...ends}>
+      <p>Whoever has the private key can sign tokens that read what this user may read, or a part of it.</p>
+      <Select label="User" value={user} options={users.map((one) => [one.name, one.name])} onChange={setUser} />
+      <Field label="Id" required hint="Its tokens name it in their header, as kid." value={id} onInput={setId} />
+      <Field
+        label="Public key"
+        rows={5}
+        required
+        placeholder="-----BEGIN PUBLIC KEY-----"
+        hint="Ed25519, P-256 or RSA, in PEM."
+        value={pem}
+        onInput={setPem}
+      />
+      <div class="row">
+        <FileButton onChoose={choose} />
+      </div>
+      <Failed failure={reading.failure} />
+      {isPrivate && (
+        <Notice tone="bad" title="This is a private key, which must stay with the signer.">
+          <p>
+            <code>openssl pkey -in FILE -pubout</code> prints its public key.
+          </p>
+        </Notice>
+      )}
     </ActionDialog>
   );
 }

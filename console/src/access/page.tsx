@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { fromWire, shown, type WireKey } from "../lib/bytes";
 import { counted, dateAndTime } from "../lib/format";
 import * as actions from "../node/actions";
-import type { Identity, Role, RoleRange, Token, User } from "../node/documents";
+import type { Identity, Role, RoleRange, SigningKey, Token, User } from "../node/documents";
 import { useLoad, useTask } from "../node/hooks";
 import { identifyAgain, signOut } from "../node/monitor";
 import { ask } from "../node/send";
@@ -13,7 +13,7 @@ import { Button } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
 import { Badge, Failed, Notice, WhenLoaded } from "../ui/feedback";
 import { Table } from "../ui/table";
-import { type Ends, RoleForm, TokenForm, UserForm } from "./forms";
+import { type Ends, RoleForm, SigningKeyForm, TokenForm, UserForm } from "./forms";
 import { rangeShown } from "./ranges";
 
 const ADMIN_ROLE = "admin";
@@ -25,6 +25,7 @@ interface Everything {
   users: User[] | null;
   roles: Role[];
   tokens: Token[];
+  signingKeys: SigningKey[];
 }
 
 type OpenDialog = (ends: Ends) => ComponentChildren;
@@ -35,15 +36,21 @@ interface Props extends Everything {
 
 async function loadEverything(signal: AbortSignal): Promise<Everything> {
   const identity = await ask<Identity>(actions.whoami(), { signal });
-  if (!may(identity, "users")) return { identity, users: null, roles: identity.roles, tokens: identity.tokens };
+  if (!may(identity, "users"))
+    return { identity, users: null, roles: identity.roles, tokens: identity.tokens, signingKeys: [] };
   const list = async <T extends { name: string }>(what: "users" | "roles" | "tokens"): Promise<T[]> => {
     type Listed = Record<typeof what, T[]> & { etags?: Record<string, string> };
     const listed = await ask<Listed>(actions.list(what), { signal });
     const tags = new Map(Object.entries(listed.etags ?? {}));
     return listed[what].map((one) => ({ ...one, etag: tags.get(one.name) }));
   };
-  const [users, roles, tokens] = await Promise.all([list<User>("users"), list<Role>("roles"), list<Token>("tokens")]);
-  return { identity, users, roles, tokens };
+  const [users, roles, tokens, keys] = await Promise.all([
+    list<User>("users"),
+    list<Role>("roles"),
+    list<Token>("tokens"),
+    ask<{ signing_keys: SigningKey[] }>(actions.signingKeys(), { signal }),
+  ]);
+  return { identity, users, roles, tokens, signingKeys: keys.signing_keys };
 }
 
 const removal =
@@ -68,7 +75,7 @@ function RowButtons({ name, buttons }: { name: string; buttons: Record<string, (
 
 interface ListProps {
   title: string;
-  what: "user" | "role" | "token";
+  what: "user" | "role" | "token" | "signing key";
   /** The request behind it. */
   action: actions.Action;
   onNew: (() => void) | undefined;
@@ -115,7 +122,8 @@ function Users({ users, roles, open }: Props) {
   const edit = (old?: User) => open((ends) => <UserForm old={old} users={users} roles={roles} {...ends} />);
   const remove = (user: User) => {
     const action = actions.ifStill(user, actions.removeUser(user.name));
-    open(removal("Delete", `the user ${user.name}`, "Its tokens are revoked immediately.", action));
+    const effect = "Its tokens are revoked immediately, and its signing keys are removed.";
+    open(removal("Delete", `the user ${user.name}`, effect, action));
   };
   const rows = users.map((user) => ({
     id: user.name,
@@ -182,7 +190,8 @@ function Roles({ users, roles, open }: Props) {
   );
 }
 
-function Tokens({ users, tokens, open }: Props) {
+function Tokens({ identity, users, tokens, open }: Props) {
+  if (identity.signed_token) return null;
   const revoke = ({ id, name, user }: Token) =>
     open(
       removal(
@@ -214,6 +223,51 @@ function Tokens({ users, tokens, open }: Props) {
       columns={["Name", "User", "Created", "Expires", ""]}
       rows={rows}
     />
+  );
+}
+
+function SigningKeys({ users, signingKeys, open }: Props) {
+  if (!users) return null;
+  const remove = ({ user, id }: SigningKey) =>
+    open(
+      removal(
+        "Remove",
+        `the signing key ${id} of ${user}`,
+        "This ends all tokens that were signed with it, and their watches.",
+        actions.removeSigningKey(user, id),
+      ),
+    );
+  const rows = signingKeys.map((key) => ({
+    id: `${key.user}/${key.id}`,
+    cells: [
+      key.id,
+      key.user,
+      key.algorithm,
+      <RowButtons name={`signing key ${key.id} of ${key.user}`} buttons={{ Remove: () => remove(key) }} />,
+    ],
+  }));
+  return (
+    <List
+      title="Signing keys"
+      what="signing key"
+      action={actions.signingKeys()}
+      onNew={users.length > 0 ? () => open((ends) => <SigningKeyForm users={users} {...ends} />) : undefined}
+      columns={["Id", "User", "Algorithm", ""]}
+      rows={rows}
+    />
+  );
+}
+
+function OwnSignedToken({ identity: { signed_token: token } }: Props) {
+  if (!token) return null;
+  const filter = token.filter === "*" ? "–" : <span class="key">{token.filter}</span>;
+  const cells = [token.subject || "–", token.key_id, filter, dateAndTime(token.expires)];
+  const title = "Your signed token";
+  return (
+    <section class="card" aria-label={title}>
+      <h2>{title}</h2>
+      <Table label={title} columns={["Subject", "Signing key", "Filter", "Expires"]} rows={[{ id: "own", cells }]} />
+    </section>
   );
 }
 
@@ -267,7 +321,7 @@ export function AccessPage() {
       )}
       <WhenLoaded loaded={loaded}>
         {(everything) =>
-          [OpenCluster, Users, Roles, Tokens].map((Part, at) => (
+          [OpenCluster, Users, Roles, Tokens, SigningKeys, OwnSignedToken].map((Part, at) => (
             <Part key={at} {...everything} open={(next) => setDialog(() => next)} />
           ))
         }

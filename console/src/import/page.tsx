@@ -4,7 +4,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { useStore } from "../lib/store";
 import { useTask } from "../node/hooks";
 import { Failure } from "../node/send";
-import { Button } from "../ui/controls";
+import { Button, FileButton } from "../ui/controls";
 import { Empty, Failed } from "../ui/feedback";
 import { SectionTabs } from "../ui/tabs";
 import { chooseFile, chosenFile } from "./drop";
@@ -35,10 +35,7 @@ export function ImportPage() {
               stored.
             </p>
             <div class="row centred">
-              <label class="button primary">
-                Choose a file
-                <input type="file" class="unseen" onChange={(event) => chooseFile(event.currentTarget.files?.[0])} />
-              </label>
+              <FileButton look="primary" onChoose={chooseFile} />
               <Button onClick={() => task.run(async () => chooseFile(await sample()))}>Load the sample</Button>
             </div>
             <Failed failure={task.failure} />

@@ -350,6 +350,23 @@ export const createToken = (user: string, name: string, ttl: string): Action => 
   ...calls("create_token", "access.createToken", argumentsOf([user], { name, ttl }), true),
 });
 
+export const signingKeys = (): Action => get("/v1/signing-keys");
+
+const signingKeyPath = (user: string, id: string) => named(named("/v1/signing-keys", user), id);
+
+export function putSigningKey(user: string, id: string, pem: string): Action {
+  const path = signingKeyPath(user, id);
+  return {
+    ...withJson("PUT", path, { public_key: pem }),
+    javascript: `await db.request("PUT", ${stringLiteral(path)}, { body: { public_key: ${stringLiteral(pem)} } });`,
+  };
+}
+
+export const removeSigningKey = (user: string, id: string): Action => ({
+  method: "DELETE",
+  target: signingKeyPath(user, id),
+});
+
 export const removeUser = removal("/v1/users", "remove_user", "access.removeUser");
 export const removeRole = removal("/v1/roles", "remove_role", "access.removeRole");
 export const revokeToken = removal("/v1/tokens", "revoke_token", "access.revokeToken");

@@ -282,9 +282,18 @@ export interface Token {
   expires: string;
 }
 
+export interface SigningKey {
+  user: string;
+  id: string;
+  algorithm: string;
+  public_key: string;
+}
+
 export interface Identity {
   access_control: boolean;
   user: string | null;
   roles: Role[];
   tokens: Token[];
+  /** Set if the caller has a signed token. Its `filter` is "*" if it has none. */
+  signed_token?: { subject: string; key_id: string; expires: string; filter: string };
 }

@@ -9,8 +9,11 @@ import { may, type Reach, type Session, session, setToken } from "./session";
 const PERIOD_MS = 2000;
 const TIMEOUT_MS = 4000;
 
-/** The last user whose data the page has shown. */
+/** The last viewer whose data the page has shown. */
 let viewer: string | null = null;
+
+/** A viewer is a user, or one subject of a user's signed tokens. A user's name has no space. */
+const viewerOf = (user: string, signed: Identity["signed_token"]) => (signed ? `${user} ${signed.subject}` : user);
 
 /** Loads the console anew, so that nothing that was read stays on the page or in its address. */
 function startAnew(page: string): void {
@@ -93,7 +96,8 @@ export function startMonitor(): void {
   };
   let asking = session.state.signIn;
   session.subscribe(() => {
-    viewer = session.state.identity?.user ?? viewer;
+    const { identity } = session.state;
+    if (identity?.user) viewer = viewerOf(identity.user, identity.signed_token);
     if (asking === session.state.signIn) return;
     asking = session.state.signIn;
     if (asking === "expired") goOnIfOpen().catch(reachAfter);
@@ -103,12 +107,12 @@ export function startMonitor(): void {
   document.addEventListener("visibilitychange", () => void check());
 }
 
-/** The page stays only for the user whose token has expired. For another one, this does not return. */
-async function takeOver(user: string, token: Session["token"]): Promise<void> {
+/** The page stays only for the viewer whose token has expired. For another one, this does not return. */
+async function takeOver(next: string, token: Session["token"]): Promise<void> {
   const { unrevoked } = session.state;
   if (unrevoked) await revoke(unrevoked);
   setToken(token);
-  if (!unrevoked && (viewer ?? user) === user) return;
+  if (!unrevoked && (viewer ?? next) === next) return;
   startAnew("search");
   await new Promise(() => undefined);
 }
@@ -117,7 +121,7 @@ async function takeOver(user: string, token: Session["token"]): Promise<void> {
 export async function signInWithToken(secret: string, login?: string): Promise<void> {
   const identity = await ask<Identity>(actions.whoami(), { token: secret });
   if (identity.user === null) throw new Failure("refused", "The token is not known.");
-  await takeOver(identity.user, { secret, login });
+  await takeOver(viewerOf(identity.user, identity.signed_token), { secret, login });
   session.update({ identity, signIn: null, epoch: session.state.epoch + 1 });
 }
 

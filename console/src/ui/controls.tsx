@@ -31,6 +31,15 @@ export function Button({ children, look, icon, label, onClick, disabled }: Butto
   );
 }
 
+export function FileButton({ look, onChoose }: { look?: "primary"; onChoose: (file: File | undefined) => void }) {
+  return (
+    <label class={`button ${look ?? ""}`}>
+      Choose a file
+      <input type="file" class="unseen" onChange={(event) => onChoose(event.currentTarget.files?.[0])} />
+    </label>
+  );
+}
+
 interface ChoiceProps<T extends string> {
   label: string;
   value: T;

@@ -1,8 +1,10 @@
 // The page Access. The cluster is closed afterwards.
 
 import assert from "node:assert/strict";
+import { generateKeyPairSync, sign } from "node:crypto";
 import {
   button,
+  chooseFile,
   confirm,
   dialog,
   eventually,
@@ -12,6 +14,7 @@ import {
   link,
   radio,
   region,
+  searchBox,
   sees,
 } from "./visit.mjs";
 
@@ -101,9 +104,7 @@ export async function usersRolesAndTokens(visit) {
   await signIn(till, "ada", "a wrong password");
   await dialog(till).getByRole("alert").waitFor();
   await isAccessible(till);
-  await radio(till, "Token").check();
-  await till.locator("[type=password]").fill(token);
-  await confirm(till, "Sign in");
+  await signInWithToken(till, token);
   await till.getByRole("treeitem", { name: "password" }).click();
   await sees(till, "How do I reset my password?");
   await hasTexts(till.getByRole("button", { name: /^(Edit|Delete|New key)$/ }), []);
@@ -129,6 +130,95 @@ export async function usersRolesAndTokens(visit) {
   await button(admin, "Sign out").click();
   await admin.getByRole("dialog", { name: "Sign in" }).waitFor();
   await eventually(async () => assert.equal((await visit.request("GET", "/v1/whoami")).status, 401));
+}
+
+const publicPem = ({ publicKey }) => publicKey.export({ type: "spki", format: "pem" });
+
+function signedToken({ privateKey }, kid, claims) {
+  const parts = [
+    { alg: "EdDSA", kid },
+    { iss: "desk", exp: Math.floor(Date.now() / 1000) + 3600, ...claims },
+  ];
+  const message = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+  return `${message}.${sign(null, Buffer.from(message), privateKey).toString("base64url")}`;
+}
+
+async function signInWithToken(page, token) {
+  await radio(page, "Token").check();
+  await page.locator("[type=password]").fill(token);
+  await confirm(page, "Sign in");
+}
+
+async function beginSigningKey(page, id) {
+  await button(page, "New signing key").click();
+  await field(dialog(page), "User").selectOption("desk");
+  await field(dialog(page), "Id").fill(id);
+}
+
+async function addsOnlyPublicKeys(page, pasted, chosen) {
+  await beginSigningKey(page, "pasted");
+  await field(page, "Public key").fill(pasted.privateKey.export({ type: "pkcs8", format: "pem" }));
+  await sees(dialog(page), "This is a private key");
+  assert.ok(await button(dialog(page), "Add").isDisabled());
+  await isAccessible(page);
+  await field(page, "Public key").fill("some text");
+  await button(dialog(page), "Add").click();
+  await sees(dialog(page), "this is no public key in PEM");
+  await field(page, "Public key").fill(publicPem(pasted));
+  await confirm(page, "Add");
+
+  await beginSigningKey(page, "chosen#1");
+  await chooseFile(page, "film.mp4", "x".repeat(100_000));
+  await sees(dialog(page), "film.mp4 is too large for a public key.");
+  // PowerShell saves the output of a command in UTF-16.
+  await chooseFile(page, "backend.pub", Buffer.from(`\ufeff${publicPem(chosen)}`, "utf16le"));
+  await eventually(async () => assert.equal(await field(page, "Public key").inputValue(), publicPem(chosen)));
+  await confirm(page, "Add");
+  const rows = region(page, "Signing keys").locator("tbody tr");
+  await hasTexts(rows, ["chosen#1deskEdDSARemove", "pasteddeskEdDSARemove"]);
+  await isAccessible(page);
+}
+
+async function visitsEachPageAsATenant(page) {
+  await sees(region(page, "Your signed token"), "public=true");
+  await sees(region(page, "Your roles"), "tickets/acme/");
+  await hasTexts(region(page, "Signing keys"), []);
+  await isAccessible(page);
+  await link(page, "Cluster").click();
+  await sees(page, "You may not see the cluster");
+  await link(page, "Live").click();
+  await sees(page, "Waiting for changes");
+  await link(page, "Keys").click();
+  await sees(page, "may not list keys with a delimiter");
+  await link(page, "Search").click();
+  await searchBox(page).fill("printer");
+  await sees(page, "tickets/acme/1");
+  assert.equal(await page.getByText("tickets/acme/2").count(), 0);
+}
+
+export async function signingKeysAndSignedTokens(visit) {
+  visit.token = (await visit.request("POST", "/v1/login", { user: "ada", password: PASSWORD })).json().token;
+  await visit.request("PUT", "/v1/roles/desk", { read: ["tickets/"] });
+  await visit.request("PUT", "/v1/users/desk", { roles: ["desk"] });
+  await visit.put("tickets/acme/1", { title: "The printer jams", public: true });
+  await visit.put("tickets/acme/2", { title: "The printer is too dear", public: false });
+  const [pasted, chosen] = [generateKeyPairSync("ed25519"), generateKeyPairSync("ed25519")];
+  const admin = await visit.open("n1", "access");
+  await signIn(admin, "ada");
+  await addsOnlyPublicKeys(admin, pasted, chosen);
+
+  const tenant = await visit.open("n2", "access");
+  const ofAcme = { sub: "acme", read: ["tickets/acme/"], filter: "public=true" };
+  await signInWithToken(tenant, signedToken(chosen, "chosen#1", ofAcme));
+  await visitsEachPageAsATenant(tenant);
+
+  await button(admin, "Remove signing key chosen#1 of desk").click();
+  await sees(dialog(admin), "This ends all tokens that were signed with it");
+  await confirm(admin, "Remove");
+  await sees(tenant, "Your token has expired, or was revoked.");
+  // Another subject of the same user must not see what the first one has searched for and found.
+  await signInWithToken(tenant, signedToken(pasted, "pasted", { sub: "zenith", read: ["tickets/z/"], filter: "*" }));
+  await eventually(async () => assert.equal(await searchBox(tenant).inputValue(), ""));
 }
 
 export async function unreadableRulesStay(visit) {

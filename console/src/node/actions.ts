@@ -350,21 +350,22 @@ export const createToken = (user: string, name: string, ttl: string): Action => 
   ...calls("create_token", "access.createToken", argumentsOf([user], { name, ttl }), true),
 });
 
-export const signingKeys = (): Action => get("/v1/signing-keys");
+export const signingKeys = (): Action => ({
+  ...get("/v1/signing-keys"),
+  ...calls("signing_keys", "access.signingKeys", argumentsOf([]), true),
+});
 
 const signingKeyPath = (user: string, id: string) => named(named("/v1/signing-keys", user), id);
 
-export function putSigningKey(user: string, id: string, pem: string): Action {
-  const path = signingKeyPath(user, id);
-  return {
-    ...withJson("PUT", path, { public_key: pem }),
-    javascript: `await db.request("PUT", ${stringLiteral(path)}, { body: { public_key: ${stringLiteral(pem)} } });`,
-  };
-}
+export const putSigningKey = (user: string, id: string, pem: string): Action => ({
+  ...withJson("PUT", signingKeyPath(user, id), { public_key: pem }),
+  ...calls("add_signing_key", "access.addSigningKey", argumentsOf([user, id, pem])),
+});
 
 export const removeSigningKey = (user: string, id: string): Action => ({
   method: "DELETE",
   target: signingKeyPath(user, id),
+  ...calls("remove_signing_key", "access.removeSigningKey", argumentsOf([user, id])),
 });
 
 export const removeUser = removal("/v1/users", "remove_user", "access.removeUser");

@@ -1,6 +1,6 @@
 """Client for troupe, a replicated key-value store."""
 
-from .access import Role, Token, TokenInfo, User
+from .access import Role, SigningKey, Token, TokenInfo, User
 from .async_client import AsyncDatabaseClient
 from .backups import BackupStatus
 from .changes import Event
@@ -79,6 +79,7 @@ __all__ = [
     "Rule",
     "SearchResult",
     "ServerError",
+    "SigningKey",
     "Token",
     "TokenInfo",
     "TooLarge",

@@ -1,10 +1,10 @@
-"""The requests for users, roles and tokens."""
+"""The requests for users, roles, tokens and signing keys."""
 
 from __future__ import annotations
 
 import dataclasses
 from datetime import datetime
-from typing import Any, Dict, List, Optional, Sequence, Tuple
+from typing import Any, Dict, List, Optional, Sequence, Tuple, Union
 from urllib.parse import quote
 
 from .ends import Duration, duration
@@ -33,6 +33,16 @@ class TokenInfo:
     name: str
     created: datetime
     expires: datetime
+
+
+@dataclasses.dataclass(frozen=True)
+class SigningKey:
+    """A public key whose signed tokens the cluster accepts."""
+
+    user: str  #: the ``iss`` of its tokens
+    id: str  #: the ``kid`` of its tokens
+    algorithm: str  #: "EdDSA", "ES256" or "RS256"
+    public_key: str  #: in PEM
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,8 +78,17 @@ def new_token(target: str, ttl: Optional[Duration], **members: Optional[str]) ->
     return _change("POST", target, ttl=None if ttl is None else duration(ttl), **members)
 
 
-def remove(kind: str, name: str) -> Request:
-    return Request("DELETE", _path(kind, name), write=True, repeatable=True)
+def login(user: str, password: str, ttl: Optional[Duration]) -> Request:
+    return dataclasses.replace(new_token("/v1/login", ttl, user=user, password=password), is_login=True)
+
+
+def add_signing_key(user: str, id: str, public_key: Union[str, bytes]) -> Request:
+    pem = public_key.decode("utf-8-sig", "replace") if isinstance(public_key, bytes) else public_key
+    return _change("PUT", _path("signing-keys", user, id), public_key=pem)
+
+
+def remove(kind: str, *names: str) -> Request:
+    return Request("DELETE", _path(kind, *names), write=True, repeatable=True)
 
 
 def token_in(answer: Answer) -> Token:
@@ -80,6 +99,10 @@ def token_in(answer: Answer) -> Token:
 def token_info_of(shown: Dict[str, Any]) -> TokenInfo:
     created, expires = (time_of(field(shown, name)) for name in ("created", "expires"))
     return TokenInfo(field(shown, "id"), field(shown, "user"), field(shown, "name"), created, expires)
+
+
+def signing_key_of(shown: Dict[str, Any]) -> SigningKey:
+    return SigningKey(*(field(shown, name) for name in ("user", "id", "algorithm", "public_key")))
 
 
 def user_of(shown: Dict[str, Any]) -> User:
@@ -101,8 +124,8 @@ def _change(method: str, target: str, **members: Any) -> Request:
     return dataclasses.replace(post(target, given), method=method, repeatable=True)
 
 
-def _path(kind: str, name: str) -> str:
-    return f"/v1/{kind}/" + quote(name, safe="")
+def _path(kind: str, *names: str) -> str:
+    return f"/v1/{kind}/" + "/".join(quote(name, safe="") for name in names)
 
 
 def _list(name: str, items: Sequence[Any]) -> List[Any]:

@@ -18,6 +18,7 @@ from .errors import InvalidRequest, OtherCluster, TroupeError
 from .guesses import with_keyword_hints
 from .protocol import Item
 from .settings import settings_of
+from .token_source import AsyncTokenFunction
 from .transactions import Compare, Incr, Operation, Txn, TxnResult
 from .values import Key, named_key
 from .vectors import Vectors
@@ -31,8 +32,11 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
     "https://db.example.com/troupe", where a proxy serves the nodes under that path. ``timeout`` is the time for a call with
     all its attempts. Every duration is a string such as "30s", a timedelta or a number of seconds.
 
-    ``token`` names the user if the cluster has access control; ``login`` gets one. ``headers`` go with every request.
-    ``ssl_context`` is for https with a certificate authority or a client certificate of your own.
+    ``token`` names the user if the cluster has access control; ``login`` gets one. It may also be a function that
+    returns a fresh token, which is called when one is first needed, a minute before a JWT expires, and after a 401.
+
+    ``headers`` go with every request. ``ssl_context`` is for https with a certificate authority or a client
+    certificate of your own.
 
     A write whose answer is lost is sent again and applied once, because every write has an idempotency key. Without
     ``idempotency_keys`` such a write raises OutcomeUnknown instead, and the cluster need not remember any keys.
@@ -52,13 +56,14 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         nodes: Union[str, Sequence[str], None] = None,
         timeout: Duration = 10.0,
         *,
-        token: Optional[str] = None,
+        token: Union[str, AsyncTokenFunction, None] = None,
         headers: Optional[Mapping[str, str]] = None,
         ssl_context: Optional[ssl.SSLContext] = None,
         idempotency_keys: bool = True,
     ):
-        self._settings = settings_of(host, port, nodes, timeout, token, headers, ssl_context, idempotency_keys)
-        self._transport = AsyncTransport(self._settings)
+        fixed, function = (None, token) if callable(token) else (token, None)
+        self._settings = settings_of(host, port, nodes, timeout, fixed, headers, ssl_context, idempotency_keys)
+        self._transport = AsyncTransport(self._settings, function)
         self._origins = leasing.Origins()
 
     async def __aenter__(self) -> AsyncDatabaseClient:

@@ -14,6 +14,7 @@ from .process import Process, this_process
 from .retries import Attempt, Attempts, Memory, Request, probe
 from .settings import Address, Settings
 from .start import AsyncStart, AsyncStarts
+from .token_source import AsyncTokenFunction, AsyncTokenSource
 from .transport import Lost, NotSent, failure_of, readable
 
 _IDLE_CONNECTIONS_MAX = 16
@@ -226,8 +227,9 @@ class _OfLoop:
 class AsyncTransport:
     """As Transport, for coroutines. Each event loop and each process has its own connections."""
 
-    def __init__(self, settings: Settings):
+    def __init__(self, settings: Settings, token: Optional[AsyncTokenFunction] = None):
         self._settings = settings
+        self.tokens = None if token is None else AsyncTokenSource(token, settings.timeout / 2)
         self.memory = Memory()
         self._loops: Dict[Tuple[Process, asyncio.AbstractEventLoop], _OfLoop] = {}
         self._starts = AsyncStarts()
@@ -276,10 +278,17 @@ class AsyncTransport:
         if request.write and not request.repeatable:  # Repeatable writes change no key, and renewals of leases are urgent.
             await self._starts.hold_write(settings.timeout if within is None else min(within, settings.timeout))
         attempts = Attempts(request, settings, memory or self.memory, time.monotonic(), within)
+        tokens = None if request.is_login else self.tokens
+        token, may_renew = None, True
         while True:
+            # An error of the function must not hide that a write may have been applied.
+            if tokens is not None and not attempts.in_doubt:
+                token = await tokens.get(attempts.left(time.monotonic()))
             attempt = attempts.next(time.monotonic())
             if attempt is None:
                 raise attempts.failure()
+            if token is not None:
+                attempt.headers["Authorization"] = token.authorization
             node = self._own().nodes[attempt.node]
             try:
                 answer = await node.send(request, attempt)
@@ -291,7 +300,11 @@ class AsyncTransport:
                 if memory is not None:
                     self.memory.heard(answer)
                 if attempts.answered(answer, time.monotonic()):
-                    return answer
+                    if answer.status != 401 or token is None or not may_renew:
+                        return answer
+                    token.discard()
+                    may_renew = False
+                    continue
             pause = attempts.pause(time.monotonic())
             if pause > 0:
                 await asyncio.sleep(pause)

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional, Sequence, Tuple
+from typing import Any, Dict, List, Optional, Sequence, Tuple, Union
 
 from . import access, backups, protocol
-from .access import Role, Token, TokenInfo, User
+from .access import Role, SigningKey, Token, TokenInfo, User
 from .client_base import ClientBase
 from .backups import BackupStatus
 from .ends import Duration
@@ -56,13 +56,13 @@ class AdminMethods(ClientBase):
 
         Raises Unauthenticated, or Unavailable after too many wrong passwords.
         """
-        request = access.new_token("/v1/login", ttl, user=user, password=password)
-        token = access.token_in(self._transport.call(request))
+        token = access.token_in(self._transport.call(access.login(user, password, ttl)))
         self._settings.headers["Authorization"] = f"Bearer {token.secret}"
+        self._transport.tokens = None
         return token
 
     def whoami(self) -> Dict[str, Any]:
-        """The user of this client, with its roles and tokens."""
+        """The user of this client, with its roles and tokens. The member "signed_token" describes such a token."""
         return protocol.json_in(self._transport.call(Request("GET", "/v1/whoami")))
 
     def users(self) -> List[User]:
@@ -75,8 +75,12 @@ class AdminMethods(ClientBase):
     def tokens(self) -> List[TokenInfo]:
         return [access.token_info_of(one) for one in self._listed("tokens")]
 
+    def signing_keys(self) -> List[SigningKey]:
+        return [access.signing_key_of(one) for one in self._listed("signing-keys")]
+
     def _listed(self, kind: str) -> Any:
-        return protocol.field(protocol.json_in(self._transport.call(Request("GET", f"/v1/{kind}"))), kind)
+        listing = protocol.json_in(self._transport.call(Request("GET", f"/v1/{kind}")))
+        return protocol.field(listing, kind.replace("-", "_"))
 
     def put_role(
         self, name: str, read: Sequence[Key] = (), write: Sequence[Key] = (), cluster: Sequence[str] = (), *,
@@ -97,12 +101,23 @@ class AdminMethods(ClientBase):
         """Makes a token for a user, valid for 30 days unless ``ttl`` says so."""
         return access.token_in(self._transport.call(access.new_token("/v1/tokens", ttl, user=user, name=name)))
 
+    def add_signing_key(self, user: str, id: str, public_key: Union[str, bytes]) -> None:
+        """Lets the tokens that are signed with this key read what the user may read, or a part of it.
+
+        ``public_key`` is in PEM. Raises NotFound for an unknown user, and Conflict if another key has this id.
+        """
+        protocol.json_in(self._transport.call(access.add_signing_key(user, id, public_key)))
+
+    def remove_signing_key(self, user: str, id: str) -> None:
+        """Ends its tokens, with their watches and cursors. Raises NotFound."""
+        protocol.json_in(self._transport.call(access.remove("signing-keys", user, id)))
+
     def remove_role(self, name: str) -> None:
         """Raises NotFound, or Conflict while a user has the role."""
         protocol.json_in(self._transport.call(access.remove("roles", name)))
 
     def remove_user(self, name: str) -> None:
-        """Ends its tokens too. Raises NotFound, or Conflict for the last administrator."""
+        """Removes its tokens and signing keys too. Raises NotFound, or Conflict for the last administrator."""
         protocol.json_in(self._transport.call(access.remove("users", name)))
 
     def revoke_token(self, id: str) -> None:

@@ -36,7 +36,8 @@ class ListingMethods(ClientBase):
         Item, as of ``get_item``, and with ``vectors`` a VectorItem. ``revision`` and ``stale`` are those of ``get``.
 
         All pairs are those of one revision. Pages are fetched on demand. Raises Compacted when the iteration takes so
-        long that the revision is compacted away.
+        long that the revision is compacted away. Only for a signed token with a filter, each page shows the newest
+        revision instead.
         """
         pages = protocol.Pages(prefix, start, end, limit, reverse, keys_only, revision, stale, items, vectors)
         return self._scan(pages)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from typing import Optional, Tuple
 
 from . import leasing, protocol
@@ -9,7 +10,7 @@ from .transport import Transport
 from .background import Repeater
 from .deadline import Deadline
 from .ends import Duration
-from .errors import OtherCluster, OutcomeUnknown, TroupeError, Unavailable
+from .errors import OtherCluster, OutcomeUnknown, Unavailable
 from .process import this_process
 from .values import Key
 
@@ -76,8 +77,9 @@ class Grant:
         deadline = Deadline(_RELEASE_MAX)
 
         def step() -> Optional[float]:
-            if deadline.over or self._process != this_process() or self._revoke(deadline.left):
-                return None
+            with contextlib.suppress(Exception):  # No caller could take the error of a token function.
+                if deadline.over or self._process != this_process() or self._revoke(deadline.left):
+                    return None
             return _RELEASE_PAUSE
 
         self._transport.until_closed(Repeater(0, step))
@@ -97,7 +99,7 @@ class Grant:
         except OtherCluster:
             hold.give_up()
             return None
-        except TroupeError:
+        except Exception:  # A token function may raise anything, and may work again in time.
             pause = min(1.0, hold.ttl / 20)
         return None if self.lost else pause
 

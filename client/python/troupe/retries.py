@@ -44,6 +44,7 @@ class Request:
     waits: float = 0  #: seconds that the node has been asked to wait; the client waits a little longer for the node's own error
     quiet: bool = False  #: the node is expected to answer nothing for that time
     keyless: bool = False  #: a write that takes no idempotency key, so that it is not sent again after a lost answer
+    is_login: bool = False  #: It needs no token, and its 401 is about a password.
 
     def only_in(self, cluster: Optional[str]) -> Request:
         """The same request, which the nodes of any other cluster refuse. None: of any cluster."""
@@ -112,6 +113,15 @@ class Attempts:
         self._had_stale_connection = False
         self._hopeless: Set[Address] = set()
         self._last: Optional[TroupeError] = None
+
+    @property
+    def in_doubt(self) -> bool:
+        """Whether an earlier attempt may have been applied."""
+        return self._in_doubt
+
+    def left(self, now: float) -> float:
+        """Seconds until the call has to end."""
+        return max(0.0, self._deadline - now)
 
     def next(self, now: float) -> Optional[Attempt]:
         """The next attempt. None: there is none, raise failure()."""

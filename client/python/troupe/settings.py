@@ -93,12 +93,17 @@ def settings_of(
     addresses = _addresses(host, port, nodes)
     checked = _checked_headers(headers or {})
     if token is not None:
-        # Reading a token file leaves a line end, and perhaps a byte order mark.
-        bare = text_of(token).lstrip("\ufeff").strip(" \t\r\n")
-        checked["Authorization"] = _header("Authorization", f"Bearer {bare or token}")
+        checked["Authorization"] = bearer(token)
     if ssl_context is None and any(address.tls for address in addresses):
         ssl_context = ssl.create_default_context()
     return Settings(addresses, limit, checked, ssl_context, idempotency_keys)
+
+
+def bearer(token: str) -> str:
+    """Returns the value of the header Authorization. Raises InvalidRequest."""
+    # Reading a token file leaves a line end, and perhaps a byte order mark.
+    bare = text_of(token).lstrip("\ufeff").strip(" \t\r\n")
+    return _header("Authorization", f"Bearer {bare or token}")
 
 
 def _addresses(host: str, port: Optional[int], nodes: Union[str, Sequence[str], None]) -> List[Address]:

@@ -6,7 +6,7 @@ import asyncio
 import contextlib
 from typing import Awaitable, Callable, Dict, List, Set, Tuple, Union
 
-from .errors import TroupeError, Unavailable
+from .errors import Unavailable
 from .http1 import Answer
 from .process import Process, this_process
 
@@ -19,8 +19,8 @@ class Start:
 
     def __init__(self, ask: Callable[[], Answer]):
         try:
-            self._outcome: Union[Answer, TroupeError] = ask()
-        except TroupeError as error:
+            self._outcome: Union[Answer, Exception] = ask()
+        except Exception as error:  # answer() raises it
             self._outcome = error
 
     def wait(self) -> None:
@@ -31,7 +31,7 @@ class Start:
 
     def answer(self) -> Answer:
         """Raises the error of the request."""
-        if isinstance(self._outcome, TroupeError):
+        if isinstance(self._outcome, Exception):
             raise self._outcome
         return self._outcome
 

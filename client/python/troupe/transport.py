@@ -17,6 +17,7 @@ from .process import this_process
 from .retries import Attempt, Attempts, Memory, Request, probe
 from .settings import Address, Settings
 from .start import Start
+from .token_source import TokenFunction, TokenSource
 
 _IDLE_CONNECTIONS_MAX = 16
 _BLOCK_BYTES = 65536
@@ -201,8 +202,9 @@ class Transport:
     After a fork each process uses its own connections and locks.
     """
 
-    def __init__(self, settings: Settings):
+    def __init__(self, settings: Settings, token: Optional[TokenFunction] = None):
         self._settings = settings
+        self.tokens = None if token is None else TokenSource(token, settings.timeout / 2)
         self.memory = Memory()
         self._repeaters: List[Repeater] = []
         self._owner_and_nodes = (this_process(), self._new_nodes())
@@ -250,13 +252,22 @@ class Transport:
         ``memory`` is for callers that choose the first node themselves, and ``timeout`` replaces that of the client if it is
         shorter. ``within`` ends the call early as well, but does not shorten the share of each node.
 
+        With a token function, a request that gets 401 is sent once more, with a new token.
+
         Raises Unavailable when the request was certainly not applied, OutcomeUnknown when a write may have been.
         """
         attempts = Attempts(request, self._settings.within(timeout), memory or self.memory, time.monotonic(), within)
+        tokens = None if request.is_login else self.tokens
+        token, may_renew = None, True
         while True:
+            # An error of the function must not hide that a write may have been applied.
+            if tokens is not None and not attempts.in_doubt:
+                token = tokens.get(attempts.left(time.monotonic()))
             attempt = attempts.next(time.monotonic())
             if attempt is None:
                 raise attempts.failure()
+            if token is not None:
+                attempt.headers["Authorization"] = token.authorization
             node = self._nodes()[attempt.node]
             try:
                 answer = node.send(request, attempt)
@@ -268,7 +279,11 @@ class Transport:
                 if memory is not None:
                     self.memory.heard(answer)
                 if attempts.answered(answer, time.monotonic()):
-                    return answer
+                    if answer.status != 401 or token is None or not may_renew:
+                        return answer
+                    token.discard()
+                    may_renew = False
+                    continue
             pause = attempts.pause(time.monotonic())
             if pause > 0:
                 time.sleep(pause)

@@ -1,4 +1,4 @@
-// Users, roles and tokens.
+// Users, roles, tokens and signing keys.
 
 import { InvalidRequest } from "./errors.js";
 import { type CallOptions, checkNames, type Duration, durationText, listOf } from "./options.js";
@@ -46,12 +46,34 @@ export interface TokenOptions extends CallOptions {
   ttl?: Duration | undefined;
 }
 
+/** A public key whose signed tokens the cluster accepts. */
+export interface SigningKey {
+  /** The `iss` of its tokens. */
+  user: string;
+  /** The `kid` of its tokens. */
+  id: string;
+  algorithm: "EdDSA" | "ES256" | "RS256";
+  /** In PEM. */
+  publicKey: string;
+}
+
+export interface SignedTokenInfo {
+  /** Empty if the token has no `sub`. */
+  subject: string;
+  keyId: string;
+  expires: Date;
+  /** "*" stands for none. */
+  filter: string;
+}
+
 export interface Identity {
   accessControl: boolean;
   /** Undefined without a token, in an open cluster. */
   user: string | undefined;
   roles: Role[];
   tokens: TokenInfo[];
+  /** Only for a signed token. Its prefixes are those of the only role. */
+  signedToken?: SignedTokenInfo;
 }
 
 type WireRange = Record<"start" | "end", WireBytes>;
@@ -66,6 +88,8 @@ interface Listing {
   users: { name: string; roles: string[]; has_password: boolean }[];
   roles: WireRole[];
   tokens: WireToken[];
+  signing_keys: (Omit<SigningKey, "publicKey"> & { public_key: string })[];
+  signed_token?: Record<"subject" | "key_id" | "expires" | "filter", string>;
 }
 
 function roleOf({ read_ranges, write_ranges, ...role }: WireRole): Role {
@@ -91,6 +115,10 @@ function rangesInJson(name: string, given: KeyRange[] = []): WireRange[] | undef
 
 function tokenOf({ id, user, name, created, expires }: WireToken): TokenInfo {
   return { id, user, name, created: new Date(created), expires: new Date(expires) };
+}
+
+function signedTokenOf({ subject, key_id, expires, filter }: Required<Listing>["signed_token"]): SignedTokenInfo {
+  return { subject, keyId: key_id, expires: new Date(expires), filter };
 }
 
 /** It may be sent twice: it describes the desired state, or makes a token that nobody learns. */
@@ -125,6 +153,7 @@ export async function whoami(transport: Transport, options: CallOptions): Promis
     user: own.user ?? undefined,
     roles: own.roles.map(roleOf),
     tokens: own.tokens.map(tokenOf),
+    ...(own.signed_token && { signedToken: signedTokenOf(own.signed_token) }),
   };
 }
 
@@ -147,6 +176,11 @@ export class Access {
 
   async tokens(options: CallOptions = {}): Promise<TokenInfo[]> {
     return (await this.list("tokens", options)).tokens.map(tokenOf);
+  }
+
+  async signingKeys(options: CallOptions = {}): Promise<SigningKey[]> {
+    const listed = (await this.list("signing_keys", options)).signing_keys;
+    return listed.map(({ user, id, algorithm, public_key }) => ({ user, id, algorithm, publicKey: public_key }));
   }
 
   /** Creates or replaces a role. */
@@ -180,12 +214,26 @@ export class Access {
     return newToken(this.transport, "/v1/tokens", { user }, options);
   }
 
+  /**
+   * Lets the tokens that are signed with this key read what the user may read, or a part of it. `publicKey` is in PEM.
+   * Throws `NotFound` for an unknown user, and `Conflict` if another key has this id.
+   */
+  async addSigningKey(user: string, id: string, publicKey: string, options: CallOptions = {}): Promise<void> {
+    const target = `/v1/signing-keys/${segment(user)}/${segment(id)}`;
+    await this.transport.json(change(withJson("PUT", target, { public_key: publicKey })), options);
+  }
+
+  /** Ends its tokens, with their watches and cursors. Throws `NotFound`. */
+  async removeSigningKey(user: string, id: string, options: CallOptions = {}): Promise<void> {
+    await this.remove(`signing-keys/${segment(user)}`, id, options);
+  }
+
   /** Throws `NotFound`, or `Conflict` while a user has the role. */
   removeRole(name: string, options: CallOptions = {}): Promise<void> {
     return this.remove("roles", name, options);
   }
 
-  /** Revokes the user's tokens too. Throws `NotFound`, or `Conflict` for the last administrator. */
+  /** Removes its tokens and signing keys too. Throws `NotFound`, or `Conflict` for the last administrator. */
   removeUser(name: string, options: CallOptions = {}): Promise<void> {
     return this.remove("users", name, options);
   }
@@ -195,8 +243,8 @@ export class Access {
     return this.remove("tokens", id, options);
   }
 
-  private list(kind: "roles" | "users" | "tokens", options: CallOptions): Promise<Listing> {
-    return this.transport.json<Listing>({ method: "GET", target: `/v1/${kind}` }, options, kind);
+  private list(kind: "roles" | "users" | "tokens" | "signing_keys", options: CallOptions): Promise<Listing> {
+    return this.transport.json<Listing>({ method: "GET", target: `/v1/${kind.replace("_", "-")}` }, options, kind);
   }
 
   private async remove(kind: string, name: string, options: CallOptions): Promise<void> {

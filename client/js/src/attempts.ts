@@ -104,6 +104,11 @@ export class Attempts {
     return (this.first + this.tried) % this.nodes;
   }
 
+  /** The time until the call has to end. */
+  left(now: number): number {
+    return Math.max(0, this.deadline - now);
+  }
+
   /** Undefined: there is none, so throw `failure()`. */
   next(now: number): Attempt | undefined {
     const remaining = this.deadline - now;

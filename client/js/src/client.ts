@@ -20,9 +20,10 @@ import {
   searchResultOf,
   type WireResult,
 } from "./search.js";
-import { checkedHeader, checkedToken, type ClientOptions, settingsOf } from "./settings.js";
+import { checkedHeader, type ClientOptions, settingsOf, tokenSetting } from "./settings.js";
 import { Store } from "./store.js";
 import { Deadline } from "./time.js";
+import { type TokenFunction, TokenSource } from "./token_source.js";
 import { branchResult, type Txn, txnRequest, type WireBranch } from "./transactions.js";
 import { Transport } from "./transport.js";
 import { bytesOf, type Int64, type Key } from "./values.js";
@@ -56,13 +57,15 @@ export class Client extends Store {
     this.holdings = new Holdings(this.transport);
   }
 
-  /** The token of all further requests. */
+  /** The token of all further requests. With a function, it is the last one that the function has supplied. */
   get token(): string | undefined {
-    return this.transport.settings.token;
+    const { token } = this.transport.settings;
+    return token instanceof TokenSource ? token.last?.token : token;
   }
 
-  set token(token: string | undefined) {
-    this.transport.settings.token = checkedToken(token);
+  /** Assigning a function, even the same one, discards the token that the client has. */
+  set token(token: string | TokenFunction | undefined) {
+    this.transport.settings.token = tokenSetting(token, this.transport.settings.timeout);
   }
 
   /** Releases the leases and locks of this client. It stays usable. */

@@ -1,4 +1,16 @@
-export type { Access, Identity, KeyRange, Permission, Role, Token, TokenInfo, TokenOptions, User } from "./access.js";
+export type {
+  Access,
+  Identity,
+  KeyRange,
+  Permission,
+  Role,
+  SignedTokenInfo,
+  SigningKey,
+  Token,
+  TokenInfo,
+  TokenOptions,
+  User,
+} from "./access.js";
 export type { DirectoryOptions, DirectoryPage, Version, Versions, VersionsOptions } from "./browse.js";
 export type { BulkOptions, BulkSetOptions, Entry } from "./bulk.js";
 export { Client, type RequestOptions } from "./client.js";
@@ -49,6 +61,7 @@ export type {
 export { quoted, splitHighlight } from "./search.js";
 export type { ClientOptions } from "./settings.js";
 export type { RawItem } from "./store.js";
+export type { TokenFunction } from "./token_source.js";
 export type { BranchResult, Compare, Operation, RangeResult, Txn, TxnResult } from "./transactions.js";
 export { type Int64, type Item, type Key, keyText, type MediaType, Raw } from "./values.js";
 export type { Vector, Vectors } from "./vectors.js";

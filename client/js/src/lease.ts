@@ -140,8 +140,10 @@ export class Lease implements AsyncDisposable {
 
   private async keepRevoking(closing: AbortSignal): Promise<void> {
     const deadline = new Deadline(RELEASE_MAX);
+    // No caller could take the error of a token function.
+    const settles = () => this.revoke(RELEASE_CALL, closing).catch(() => false);
     do await sleep(RELEASE_PAUSE, closing, true);
-    while (!closing.aborted && !deadline.over && !(await this.revoke(RELEASE_CALL, closing)));
+    while (!closing.aborted && !deadline.over && !(await settles()));
   }
 
   private async keepRenewing(): Promise<void> {

@@ -69,7 +69,7 @@ export function boundsToDelete({ prefix, start, end, all }: RangeToDelete): Reco
   return Object.fromEntries(bounds);
 }
 
-/** The pages of a scan, all at the revision of the first. */
+/** The pages of a scan, all at the revision of the first unless the token has a filter. */
 export class Pages<T = unknown> {
   /** Of all pages, once one has arrived. */
   revision = 0;

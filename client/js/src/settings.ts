@@ -3,6 +3,7 @@
 import { InvalidRequest } from "./errors.js";
 import { checkNames, type Duration, milliseconds } from "./options.js";
 import { inBrowser } from "./runtime.js";
+import { checkedToken, type TokenFunction, TokenSource } from "./token_source.js";
 
 /** A cluster remembers an Idempotency-Key for ten minutes. After that a retry would count as a new write. */
 const TIMEOUT_MAX = 300_000;
@@ -11,8 +12,11 @@ const OWN_HEADERS = /^(?:accept|content-length|content-type|idempotency-key|if-m
 const WARNINGS_MAX = 10;
 
 export interface ClientOptions {
-  /** Names the user, if the cluster has access control. */
-  token?: string | undefined;
+  /**
+   * Names the user, if the cluster has access control. A function is asked for a token when one is first needed, a
+   * minute before a JWT expires, and after a 401.
+   */
+  token?: string | TokenFunction | undefined;
   /** For a call with all its attempts: 10 s by default, at most 5 minutes. */
   timeout?: Duration | undefined;
   /** Sent with every request. */
@@ -33,7 +37,7 @@ export interface Settings {
   readonly idempotencyKeys: boolean;
   readonly onWarning: (text: string) => void;
   readonly fetch: (url: string, init: RequestInit) => Promise<Response>;
-  token: string | undefined;
+  token: string | TokenSource | undefined;
 }
 
 export function settingsOf(nodes: string | readonly string[], options: ClientOptions): Settings {
@@ -55,15 +59,12 @@ export function settingsOf(nodes: string | readonly string[], options: ClientOpt
     idempotencyKeys: options.idempotencyKeys ?? true,
     onWarning: options.onWarning ?? ((text) => void (warnings++ < WARNINGS_MAX && console.warn(`troupe: ${text}`))),
     fetch: options.fetch ?? ((url, init) => fetch(url, init)),
-    token: checkedToken(options.token),
+    token: tokenSetting(options.token, timeout),
   };
 }
 
-/** Reading a token file leaves a line end, and perhaps a byte order mark. */
-export function checkedToken(token: string | undefined): string | undefined {
-  const bare = token?.trim();
-  if (bare && !/^[\x20-\x7e]+$/.test(bare)) throw new InvalidRequest("a token must be one line of ASCII");
-  return bare === "" ? undefined : bare;
+export function tokenSetting(token: ClientOptions["token"], timeout: number): Settings["token"] {
+  return typeof token === "function" ? new TokenSource(token, timeout / 2) : checkedToken(token);
 }
 
 export function checkedHeader([name, value]: [string, string]): [string, string] {

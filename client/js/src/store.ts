@@ -209,7 +209,10 @@ export class Store {
     }
   }
 
-  /** The items whose keys begin with `prefix`, in the order of their bytes, all at one revision. */
+  /**
+   * The items whose keys begin with `prefix`, in the order of their bytes, all at one revision. Only for a signed token
+   * with a filter, each page shows the newest revision instead.
+   */
   scan<T = unknown>(prefix: Key = "", options: ScanOptions = {}): AsyncGenerator<Item<T>, void, undefined> {
     checkNames(options, ...SCANNING);
     return new Pages<T>(prefix, options).items((request) => this.transport.call(request, options));

@@ -7,6 +7,7 @@ import { type Answer, jsonIn, type Request } from "./protocol.js";
 import { causeOf, failureOf, resendsByItself, sentOnce } from "./runtime.js";
 import type { Settings } from "./settings.js";
 import { after, follow, now, sleep, waitFor } from "./time.js";
+import { type Supplied, TokenSource } from "./token_source.js";
 
 export interface Limits extends CallOptions {
   /** Ends the call earlier than the client's timeout. */
@@ -22,6 +23,8 @@ export interface Limits extends CallOptions {
 const RECENTLY = 1000;
 /** For which a write waits for the starts of watches, at most. */
 const HOLD_MAX = 5000;
+/** It needs no token, and its 401 is about a password. */
+const LOGIN = "/v1/login";
 
 export class Transport {
   readonly memory = new Memory();
@@ -32,7 +35,10 @@ export class Transport {
 
   constructor(readonly settings: Settings) {}
 
-  /** Returns the answer, even an error. Throws `Unavailable`, `OutcomeUnknown` or the reason of the signal. */
+  /**
+   * Returns the answer, even an error. With a token function, a request that gets 401 is sent once more, with a new
+   * token. Throws `Unavailable`, `OutcomeUnknown`, the reason of the signal, or the error of the token function.
+   */
   async call(
     request: Request,
     { signal, within, timeout = Infinity, memory = this.memory, idle }: Limits = {},
@@ -42,21 +48,37 @@ export class Transport {
     if (this.starts.size > 0 && request.write && !request.repeatable)
       await this.holdWrite(Math.min(within ?? Infinity, settings.timeout), signal);
     const attempts = new Attempts(request, settings, memory, now(), within);
+    let token: string | undefined;
+    let supplied: Supplied | undefined;
+    let mayRenew = true;
     for (;;) {
       if (signal?.aborted && attempts.inDoubt)
         throw new OutcomeUnknown("the write was aborted, and may or may not have been applied", {
           cause: signal.reason,
         });
       signal?.throwIfAborted();
+      const given = this.settings.token;
+      if (!(given instanceof TokenSource)) {
+        [token, supplied] = [given, undefined];
+      } else if (!attempts.inDoubt && request.target !== LOGIN) {
+        // Not while in doubt, because an error of the function would hide that the write may have been applied.
+        supplied = await given.get(attempts.left(now()), signal);
+        token = supplied.token;
+      }
       const attempt = attempts.next(now());
       if (!attempt) throw attempts.failure();
       const address = settings.addresses[attempt.node] ?? "";
-      const answer = await this.send(address, request, attempt, signal);
+      const answer = await this.send(address, request, attempt, token, signal);
       if (answer instanceof NoAnswer) {
         attempts.unanswered(address, answer, now());
       } else {
         this.memory.heard(answer);
-        if (attempts.answered(answer, now())) return answer;
+        if (attempts.answered(answer, now())) {
+          if (answer.status !== 401 || !supplied || !mayRenew) return answer;
+          supplied.discard();
+          mayRenew = false;
+          continue;
+        }
       }
       const pause = attempts.pause(now());
       if (pause > 0) await sleep(pause, signal, idle);
@@ -99,6 +121,7 @@ export class Transport {
     address: string,
     request: Request,
     attempt: Attempt,
+    token: string | undefined,
     signal?: AbortSignal,
   ): Promise<Answer | NoAnswer> {
     const deadline = now() + attempt.timeout;
@@ -108,7 +131,7 @@ export class Transport {
     let timer = after(attempt.timeout, () => giveUp("the request timed out"));
     const silence = attempt.probe && new AbortController();
     if (silence && attempt.probe)
-      void this.seemsDead(address, attempt.probe, silence.signal).then((dead) => {
+      void this.seemsDead(address, attempt.probe, token, silence.signal).then((dead) => {
         if (dead) giveUp("the node does not answer");
       });
     // The runtime's second try does no harm with an idempotency key, but leaves a refusal in doubt. Preventing it
@@ -118,7 +141,7 @@ export class Transport {
     try {
       const init = {
         method: request.method,
-        headers: this.headersOf(request, attempt),
+        headers: this.headersOf(request, attempt, token),
         body: (request.body ?? null) as BodyInit | null,
       };
       const response = await this.fetch(address + request.target, once ? sentOnce(init) : init, exchange.signal);
@@ -143,9 +166,9 @@ export class Transport {
     }
   }
 
-  private headersOf(request: Partial<Request>, attempt: Partial<Attempt>): Record<string, string> {
+  private headersOf(request: Partial<Request>, attempt: Partial<Attempt>, token?: string): Record<string, string> {
     const headers = { ...this.settings.headers, ...request.headers };
-    if (this.settings.token) headers.authorization = `Bearer ${this.settings.token}`;
+    if (token) headers.authorization = `Bearer ${token}`;
     if (request.cluster) headers["troupe-cluster-id"] = request.cluster;
     if (attempt.idempotencyKey) headers["idempotency-key"] ??= attempt.idempotencyKey;
     return headers;
@@ -155,6 +178,7 @@ export class Transport {
   private async seemsDead(
     address: string,
     probe: { after: number; timeout: number },
+    token: string | undefined,
     over: AbortSignal,
   ): Promise<boolean> {
     for (let pause = probe.after; ; pause *= 2) {
@@ -165,7 +189,7 @@ export class Transport {
       const timer = after(probe.timeout, () => asking.abort());
       try {
         await (
-          await this.fetch(`${address}/healthz`, { headers: this.headersOf({}, {}) }, asking.signal)
+          await this.fetch(`${address}/healthz`, { headers: this.headersOf({}, {}, token) }, asking.signal)
         ).arrayBuffer();
       } catch {
         return !over.aborted;

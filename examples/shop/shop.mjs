@@ -5,8 +5,22 @@ import { createSearchClient } from "./node_modules/troupe/dist/esm/instantsearch
 const { instantsearch } = window;
 const { widgets } = instantsearch;
 
-// With access control, add { token }: that of a user who may only read products/.
-const db = new Client("localhost:8000,localhost:8001,localhost:8002", { timeout: "3s" });
+async function fromBackend(path) {
+  const answer = await fetch(path);
+  if (!answer.ok) throw new Error(await answer.text());
+  return answer;
+}
+
+const { nodes, tenants, tenant } = await (await fromBackend("/session")).json();
+// The client asks for a token when it needs one. Without a token, the page works only while access control is off.
+const token = tenant ? async () => (await fromBackend("/token")).text() : undefined;
+const db = new Client(nodes, { token, timeout: "3s" });
+
+const account = document.querySelector("#account");
+const button = (value, textContent) =>
+  Object.assign(document.createElement("button"), { name: "tenant", value, textContent });
+if (tenant) account.append(`Signed in as ${tenant}`, button("", "Sign out"));
+else account.append(...tenants.map((name) => button(name, `Sign in as ${name}`)));
 
 const fields = ["name^3", "brand", "category", "description"];
 const byWords = createSearchClient(db, { fields });

@@ -1,37 +1,34 @@
 // examples/shop and the client itself, in Chromium, on another origin than the nodes.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { readFile } from "node:fs/promises";
-import { extname, join } from "node:path";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { launch } from "../../../tests/browser/chromium.mjs";
-import { all, CHECKOUT, Cluster, LIMIT, PROGRAMS, waitUntil, WITH_MODEL } from "./support/cluster.mjs";
+import { all, CHECKOUT, Cluster, freePort, LIMIT, PROGRAMS, waitUntil, WITH_MODEL } from "./support/cluster.mjs";
 import { json, scripted } from "./support/server.mjs";
 
-const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".mjs": "text/javascript" };
+const CATEGORIES = { indoors: ["kitchen", "home", "office"], outdoors: ["garden", "outdoor", "sports"] };
 const HTML = `<img src=x onerror="document.title='run'">`;
 
 describe("a page of another origin", LIMIT, () => {
-  let cluster, db, token, site, browser, page, products;
+  let cluster, db, token, port, browser, page, products;
   const endings = [];
 
-  /** Serves the shop, with the addresses and the token of the test in place of its own. */
-  async function serveShop(response, { url }) {
-    const path = join(CHECKOUT, "examples/shop", new URL(url, "http://shop").pathname.replace(/\/$/, "/index.html"));
-    const text = await readFile(path, "utf8").catch(() => undefined);
-    const client = `new Client("${cluster.addresses.join()}", { token: "${token}",`;
-    response.writeHead(text ? 200 : 404, { "content-type": TYPES[extname(path)] ?? "text/plain" });
-    response.end(path.endsWith("shop.mjs") ? text.replace(/new Client\(".*", \{/, client) : text);
+  async function startBackend() {
+    const env = { PORT: port, TROUPE_NODES: cluster.addresses.join() };
+    const script = join(CHECKOUT, "examples/shop/backend.mjs");
+    const backend = spawn(process.execPath, [script], { env, stdio: ["ignore", "pipe", "inherit"] });
+    endings.push(() => backend.kill());
+    await once(backend.stdout, "readable");
+    assert.match(String(backend.stdout.read()), /^Open /, "the backend listens");
   }
 
   before(async () => {
-    site = await scripted({ after: (ending) => endings.push(ending) }, serveShop);
-    cluster = await Cluster.start(
-      3,
-      `[http]\ncors_origins = ["http://${site.address.replace("127.0.0.1", "localhost")}"]\n${WITH_MODEL}`,
-    );
+    port = await freePort();
+    cluster = await Cluster.start(3, `[http]\ncors_origins = ["http://localhost:${port}"]\n${WITH_MODEL}`);
     endings.push(() => cluster.stop());
     const catalogue = ["import", join(CHECKOUT, "examples/products.csv"), "--prefix", "products/"];
     execFileSync(join(PROGRAMS, "troupe"), ["--endpoints", cluster.nodes[0].peer, ...catalogue], { stdio: "pipe" });
@@ -39,9 +36,8 @@ describe("a page of another origin", LIMIT, () => {
     products = (await all(db.scan("products/"))).map((item) => item.value);
     await db.access.putRole("shop", { read: ["products/"] });
     await db.access.putUser("shop", { roles: ["shop"] });
-    await db.access.putUser("ada", { roles: ["admin"], password: "correct horse battery" });
-    await db.login("ada", "correct horse battery");
     token = (await db.access.createToken("shop")).secret;
+    await startBackend();
     browser = await launch(execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim());
     endings.unshift(() => browser.close());
     page = await browser.newPage();
@@ -50,7 +46,7 @@ describe("a page of another origin", LIMIT, () => {
     for (const ending of endings) await ending();
   });
 
-  const open = (host = "localhost") => page.goto(`http://${site.address.replace("127.0.0.1", host)}/`);
+  const open = (host = "localhost") => page.goto(`http://${host}:${port}/`);
   /** Runs `start` in the page, with an adapter that has these options. */
   async function openWithSearchClient(options, start) {
     await open();
@@ -178,6 +174,48 @@ describe("a page of another origin", LIMIT, () => {
     await shows("#brand .ais-RefinementList-labelText", ["Ladlewick"]);
   });
 
+  /** Signs in from the page that is open, and returns the tenant's products. */
+  async function signIn(tenant) {
+    await page.getByRole("button", { name: `Sign in as ${tenant}` }).click();
+    await page.getByText(`Signed in as ${tenant}`).waitFor();
+    return products.filter((one) => CATEGORIES[tenant].includes(one.category));
+  }
+  const signOut = () => page.getByRole("button", { name: "Sign out" }).click();
+
+  it("shows each tenant only its own hits and facets, which come straight from the nodes", async () => {
+    const searched = new Set();
+    const note = (request) => request.url().includes("/v1/search") && searched.add(new URL(request.url()).host);
+    page.on("request", note);
+    await open();
+    for (const [tenant, ownWord, otherWord, otherBrand] of [
+      ["indoors", "kettle", "tunnel", "tarn"],
+      ["outdoors", "tunnel", "kettle", "ladle"],
+    ]) {
+      const own = await signIn(tenant);
+      await finds(own.length);
+      await page.click("#brand .ais-RefinementList-showMore");
+      for (const field of ["category", "brand"]) {
+        const counts = new Map();
+        for (const one of own) counts.set(one[field], (counts.get(one[field]) ?? 0) + 1);
+        const sorted = [...counts].sort(([a, ofA], [b, ofB]) => ofB - ofA || a.localeCompare(b));
+        await shows(`#${field} .ais-RefinementList-label > span`, sorted.flat().map(String));
+      }
+      await page.fill("#brand input[type=search]", otherBrand);
+      await shows("#brand .ais-RefinementList-labelText", []);
+      await type(otherWord);
+      await finds("No");
+      await type(ownWord);
+      const named = own.map((one) => one.name).filter((name) => name.toLowerCase().includes(ownWord));
+      await finds(named.length);
+      assert.deepEqual((await texts("#hits h3")).sort(), named.sort());
+      await shows("#error", [""]);
+      await signOut();
+    }
+    await finds(products.length);
+    page.off("request", note);
+    assert.ok(searched.size > 0 && [...searched].every((host) => cluster.addresses.includes(host)));
+  });
+
   it("shows stored HTML as text", async () => {
     await db.set("products/html", {
       name: `${HTML} zebra & co`,
@@ -193,6 +231,15 @@ describe("a page of another origin", LIMIT, () => {
     assert.deepEqual([await page.locator("img").count(), await page.title()], [0, "Shop"]);
   });
 
+  it("serves only the tenants once access control is on", async () => {
+    await db.access.putUser("ada", { roles: ["admin"], password: "correct horse battery" });
+    await db.login("ada", "correct horse battery");
+    await open();
+    await page.locator("#error", { hasText: "token" }).waitFor();
+    await finds((await signIn("indoors")).length);
+  });
+
+  // The page stays signed in from here on.
   it("can watch but not write with a read-only token, and goes on when its node is killed", async () => {
     await open();
     const refused = await page.evaluate(
@@ -208,7 +255,7 @@ describe("a page of another origin", LIMIT, () => {
     assert.deepEqual(refused, ["Forbidden", "Forbidden", "application/json"]);
     const event = page.evaluate(async () => (await globalThis.watch.next()).value.key);
     await cluster.nodes[0].kill();
-    await db.set("products/new", { name: "Unicycle", price: 99 });
+    await db.set("products/new", { name: "Unicycle", category: "home", price: 99 });
     assert.equal(await event, "products/new");
     await type("unicycle");
     await shows("#hits h3", ["Unicycle"]);

@@ -53,6 +53,7 @@ nav:
       - guides/agents.md
       - guides/collections.md
       - guides/tuning-search.md
+      - guides/tenants.md
       - guides/import.md
       - guides/console.md
       - guides/etcd.md

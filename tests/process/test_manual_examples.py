@@ -19,6 +19,8 @@ def run(tmp_path, archive):
     if not page_examples.can_isolate():
         pytest.skip("this user may not make namespaces (unshare)")
     link_copy(archive, tmp_path)
+    (tmp_path / "node_modules").mkdir()
+    (tmp_path / "node_modules/jose").symlink_to(CHECKOUT / "examples/shop/node_modules/jose")
     return lambda text: page_examples.differences(page_examples.steps_of(text), tmp_path)
 
 

@@ -8,7 +8,7 @@ minutes. The test is skipped for a user who may not make namespaces.
   command continues after a backslash, within quotes, or in a here-document.
 * A `python` block is run as a program, which must succeed.
 * Blocks of `text`, `toml`, `json`, `yaml`, `csv` and `html` are data, and are not run.
-* `<!-- file: NAME -->` before a block writes the block to that file.
+* `<!-- file: NAME -->` before a block writes the block to that file. A JavaScript file can import `jose`.
 * `<!-- setup: COMMAND -->` runs a command that the reader does not see.
 * `<!-- not run: REASON -->` before a block skips it. Any other block without this comment fails the test.
 

@@ -3,7 +3,7 @@
 import pytest
 from lib.crossing.main import STEPS
 from lib.crossing.nodes import Difference, Nodes
-from lib.crossing.reads import READS
+from lib.crossing.reads import READERS
 from lib.crossing.run import Run, play
 from lib.crossing.sequences import draw, shrink
 from support.deadline import wait_until
@@ -27,14 +27,23 @@ def test_control_every_kind_of_read_detects_a_difference_from_the_model(run):
     run.read_everything()
     run.ask("DELETE /v1/kv/a/1")
     run.ask("PUT /v1/collections/a", {})
-    for way in READS:
-        for restricted in (False, True):
+    for reader, ways in READERS.items():
+        for way in ways:
             with pytest.raises(Difference):
-                run.read(way, restricted)
+                run.read(way, reader)
     with pytest.raises(Difference, match="watch"):
         run.step("incr", key="a/n", by=1)
     with pytest.raises(Difference, match="dump"):
         run.step("dump")
+
+
+def test_control_a_tenant_that_sees_a_hidden_value_is_detected(run):
+    run.nodes.tenant = run.nodes.cluster.token
+    with pytest.raises(Difference, match="watch"):
+        run.step("put", key="a/1", content=["json", "run m1", 5])
+    for way in set(READERS["tenant"]) - {"collections"}:
+        with pytest.raises(Difference):
+            run.read(way, "tenant")
 
 
 def test_control_protected_text_sent_to_the_embedder_is_detected(run):

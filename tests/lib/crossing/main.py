@@ -7,9 +7,9 @@ writes of every kind, syncs, dumps, restores, changes of collections and models,
 endpoints have received. At random, and on every node at the end, it is compared with gets, scans, counts, collections,
 etcd's range, MCP, and searches by words, filters and vectors.
 
-An administrator and a user with one prefix both read. After a restore the model takes the collections from the cluster,
-and demands that no key has lost its client vector or its protection from indexing and embedding. The endpoints never
-fail, and the quota is never full.
+The readers are an administrator, a user with one prefix, and a tenant whose signed token has a filter. After a restore
+the model takes the collections from the cluster, and demands that no key has lost its client vector or its protection
+from indexing and embedding. The endpoints never fail, and the quota is never full.
 
 A failure is shrunk, and printed as lines that --replay takes. The logs of its first occurrence are kept.
 

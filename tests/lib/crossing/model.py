@@ -6,6 +6,7 @@ import re
 
 PREFIXES = ["a/", "b/", "c/"]
 RESTRICTED_PREFIX = "a/"  # The restricted user may read and write only these keys.
+TENANT_FILTER = "NOT (n>=3 n<=5)"  # The signed token of the tenant may read all values that pass it.
 KEYS = [prefix + name for prefix in PREFIXES for name in "123n"]
 WORDS = ["Buch", "Bücher", "run", "running"]
 STEMS = {None: {"running": "run"}, "german": {"Bücher": "Buch"}, "none": {}}
@@ -60,6 +61,12 @@ class Model:
 
     def copy(self):
         return Model(self.default_model, dict(self.entries), dict(self.collections))
+
+    def of_tenant(self):
+        """Returns the model without the values that TENANT_FILTER hides."""
+        entries = {key: entry for key, entry in self.entries.items()
+                   if not (isinstance(entry.value, dict) and 3 <= entry.value["n"] <= 5)}
+        return Model(self.default_model, entries, self.collections)
 
     def under(self, prefix):
         return {key: entry for key, entry in sorted(self.entries.items()) if key.startswith(prefix)}

@@ -10,8 +10,9 @@ from support.cluster import Cluster, Node, program
 from support.deadline import wait_until
 from support.embedding_endpoint import Endpoint
 from support.ports import free_port
+from support.signed_tokens import new_signer
 
-from .model import RESTRICTED_PREFIX, as_bytes
+from .model import RESTRICTED_PREFIX, TENANT_FILTER, as_bytes
 
 DEADLINE = 60  # seconds
 FROM_CLIENTS = 'provider = "client"\nname = "mine"'
@@ -66,6 +67,7 @@ class Nodes(contextlib.ExitStack):
         self.all[0].extra = []
         self.cli.environment["TROUPE_TOKEN"] = self.cluster.token
         self.restricted = new_user(self.cluster, read=[RESTRICTED_PREFIX], write=[RESTRICTED_PREFIX])["token"]
+        self.tenant = new_signer(self.cluster).sign([""], TENANT_FILTER)
         self._await_model("mine" if provider == "client" else "near")
 
     def send(self, node, line, body=None, token=None, media_type="application/json"):

@@ -1,4 +1,7 @@
-"""Compares each way of reading with the model. `scope` is the prefix that the user of `ask` may read."""
+"""Compares each way of reading with the model.
+
+`scope` is the prefix that the reader of `ask` may read, and `model` lacks the values that its token's filter hides.
+"""
 
 import math
 from urllib.parse import quote
@@ -18,17 +21,17 @@ def _cosine(one, other):
     return sum(x * y for x, y in zip(one, other)) / math.hypot(*one) / math.hypot(*other)
 
 
-def get(run, ask, scope):
+def get(run, ask, scope, model):
     for key in KEYS:
-        refusal = 403 if not key.startswith(scope) else None if key in run.model.entries else 404
+        refusal = 403 if not key.startswith(scope) else None if key in model.entries else 404
         answer = ask(f"GET /v1/kv/{key}?vectors=true", refusal=refusal)
         if not refusal:
-            expect("get", entries_of([answer]), {key: run.model.entries[key]})
+            expect("get", entries_of([answer]), {key: model.entries[key]})
 
 
-def scan(run, ask, scope):
+def scan(run, ask, scope, model):
     page = ask(f"GET /v1/kv?prefix={scope}&vectors=true&limit=5")
-    items, wanted = page["items"], run.model.under(scope)
+    items, wanted = page["items"], model.under(scope)
     while page["cursor"]:
         page = ask(f"GET /v1/kv?cursor={quote(page['cursor'])}&vectors=true&limit=5")
         items += page["items"]
@@ -37,71 +40,71 @@ def scan(run, ask, scope):
     expect("count", ask(f"GET /v1/kv?prefix={scope}&count=true")["count"], len(wanted))
 
 
-def etcd(run, ask, scope):
+def etcd(run, ask, scope, model):
     end = scope.replace("/", "0") or "\0"
     answer = ask("POST /v3/kv/range", {"key": encode(scope or "\0"), "range_end": encode(end)})
     expect("etcd's range", {each["key"]: each["value"] for each in answer.get("kvs", [])},
-           {encode(key): encode(entry.value) for key, entry in run.model.under(scope).items()})
+           {encode(key): encode(entry.value) for key, entry in model.under(scope).items()})
 
 
-def collections(run, ask, scope):
+def collections(run, ask, scope, model):
     expect("collections", collections_of(ask("GET /v1/collections")),
-           {name: each for name, each in run.model.collections.items() if each.prefix.startswith(scope)})
+           {name: each for name, each in model.collections.items() if each.prefix.startswith(scope)})
 
 
-def words(run, ask, scope):
+def words(run, ask, scope, model):
     for condition in WORDS + FILTERS:
         body = {"q": condition, "syntax": "query"} if condition in WORDS else {"filter": condition}
-        answer, wanted = ask("POST /v1/search", {**body, "limit": 50}), run.model.found(scope, condition)
+        answer, wanted = ask("POST /v1/search", {**body, "limit": 50}), model.found(scope, condition)
         expect("search", _values(answer["hits"]), wanted, body)
         expect("total of a search", answer["total"], len(wanted), body)
 
 
-def vectors(run, ask, scope):
+def vectors(run, ask, scope, model):
     for prefix in [scope] if scope else PREFIXES:
         body = {"mode": "semantic", "prefix": prefix, "vectors": "wait", "limit": 50}
-        if scope and run.model.settings(scope).prefix and run.model.settings(scope).embeds:
+        if scope and model.settings(scope).prefix and model.settings(scope).embeds:
             del body["prefix"]  # The user's only collection has to decide the model.
-        (_client_vectors if run.model.dimension(prefix) else _computed_vectors)(run, ask, prefix, body)
+        (_client_vectors if model.dimension(prefix) else _computed_vectors)(run, ask, prefix, model, body)
 
 
-def _client_vectors(run, ask, prefix, body):
-    query = [1, 2, 3][:run.model.dimension(prefix)]
+def _client_vectors(run, ask, prefix, model, body):
+    query = [1, 2, 3][:model.dimension(prefix)]
     scores = {hit["key"]: hit["score"] for hit in ask("POST /v1/search", {**body, "vector": query})["hits"]}
-    wanted = {key: _cosine(query, entry.vector) for key, entry in run.model.under(prefix).items()
-              if entry.vector and run.model.settings(key).embeds}
+    wanted = {key: _cosine(query, entry.vector) for key, entry in model.under(prefix).items()
+              if entry.vector and model.settings(key).embeds}
     expect("search by a client vector", sorted(scores), list(wanted), body)
     expect("wrong scores", {key: score for key, score in scores.items() if abs(score - wanted[key]) > 0.01},
            {}, wanted)
 
 
-def _computed_vectors(run, ask, prefix, body):
-    endpoint, query = run.model.endpoint(prefix), f"q{next(run.queries)}"
+def _computed_vectors(run, ask, prefix, model, body):
+    endpoint, query = model.endpoint(prefix), f"q{next(run.queries)}"
     hits = ask("POST /v1/search", {**body, "q": query})["hits"]
     expect("endpoints that got a query", [name for name, mark in run.received() if mark == query],
            [endpoint] if endpoint else [], body)
-    wanted = {key: entry.value for key, entry in run.model.under(prefix).items() if endpoint and text_of(entry.value)}
+    wanted = {key: entry.value for key, entry in model.under(prefix).items() if endpoint and text_of(entry.value)}
     expect("search by meaning", _values(hits), wanted, body)
     marks = {(endpoint, mark) for value in wanted.values() for mark in marks_in(text_of(value))}
     expect("texts with a vector that their model has never seen", marks - run.received(), set())
 
 
-def mcp(run, ask, scope):
+def mcp(run, ask, scope, model):
     def call(tool, **arguments):
         request = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": tool, "arguments": arguments}}
         return ask("POST /mcp", request)["result"].get("structuredContent", {})
 
-    wanted = run.model.under(scope)
+    wanted = model.under(scope)
     expect("MCP's list", [item["key"] for item in call("list", prefix=scope, keys_only=True)["items"]], list(wanted))
     for key, entry in run.model.entries.items():
         if not isinstance(entry.value, bytes):
             expect("MCP's get", call("get", key=key).get("value"), entry.value if key in wanted else None, key)
     for condition in FILTERS:
         hits = call("search", filter=condition, limit=20)["hits"]
-        expect("MCP's search", _values(hits), run.model.found(scope, condition), condition)
+        expect("MCP's search", _values(hits), model.found(scope, condition), condition)
 
 
-def watch(run, ask, scope, before, first, last):
+def watch(run, ask, scope, model, before, first, last):
     """Compares the events of the revisions from `first` to `last` with what has changed since the model `before`."""
     got, wanted = {}, {}
 
@@ -113,12 +116,14 @@ def watch(run, ask, scope, before, first, last):
         return first > last
 
     wait_until(caught_up, DEADLINE, f"a watch reaches revision {last}")
-    for key in before.under(scope) | run.model.under(scope):
-        old, new = (model.entries.get(key, Entry(None)).value for model in (before, run.model))
-        matched, matches = (run.model.matches(key, value, run.watched) for value in (old, new))
+    for key in before.under(scope) | model.under(scope):
+        old, new = (each.entries.get(key, Entry(None)).value for each in (before, model))
+        matched, matches = (model.matches(key, value, run.watched) for value in (old, new))
         if (matched or matches) and (old != new or key in got):  # A step may have written the same value again.
             wanted[key] = "changes" if matched and matches else "begins" if matches else "ends"
     expect("watch with a filter", got, wanted, run.watched)
 
 
 READS = {way.__name__: way for way in (get, scan, etcd, collections, words, vectors, mcp)}
+# The ways that each reader has. etcd's protocol takes no signed token.
+READERS = {"administrator": list(READS), "restricted": list(READS), "tenant": [way for way in READS if way != "etcd"]}

@@ -11,7 +11,7 @@ from support.deadline import wait_until
 from .model import RESTRICTED_PREFIX, Model, marks_in
 from .nodes import DEADLINE, Difference, Nodes, expect
 from .operations import OPERATIONS, dump
-from .reads import READS, watch
+from .reads import READERS, READS, watch
 from .writes import WRITES
 
 
@@ -37,11 +37,13 @@ class Run:
     def ask(self, *arguments, **options):
         return self.nodes.ask(self.node, *arguments, **options)
 
-    def user(self, restricted):
-        """Returns a function that asks as this user, and the prefix that the user may read."""
-        if restricted:
-            return functools.partial(self.ask, token=self.nodes.restricted), RESTRICTED_PREFIX
-        return self.ask, ""
+    def view_of(self, reader):
+        """Returns a function that asks as this reader, the prefix that it may read, and the model that it sees."""
+        if reader == "restricted":
+            return functools.partial(self.ask, token=self.nodes.restricted), RESTRICTED_PREFIX, self.model
+        if reader == "tenant":
+            return functools.partial(self.ask, token=self.nodes.tenant), "", self.model.of_tenant()
+        return self.ask, "", self.model
 
     def received(self):
         return {(name, mark) for name, endpoint in self.nodes.endpoints.items()
@@ -57,13 +59,13 @@ class Run:
                      if mark.startswith("m") and (name, mark) not in self.sendable]
             expect("texts that an endpoint must not see", texts, [], name)
 
-    def read(self, way, restricted=False):
+    def read(self, way, reader="administrator"):
         # The previous index answers while a new one is built.
         wait_until(lambda: all(each["ready"] for each in self.ask("GET /v1/collections")["collections"]),
                    DEADLINE, "the indexes have their current settings")
-        READS[way](self, *self.user(restricted))
+        READS[way](self, *self.view_of(reader))
         self.audit()
-        if way == "vectors" and not restricted:
+        if way == "vectors" and reader == "administrator":
             self.sendable = self.sendable - self.received() | self.model.sendable()
 
     def step(self, do, node=0, **arguments):
@@ -73,12 +75,14 @@ class Run:
         self.audit()
         self.revision = self.ask("GET /v1/kv?count=true")["revision"]
         if self.revision >= first:
-            for restricted in (False, True):
-                watch(self, *self.user(restricted), before, first, self.revision)
+            for reader in READERS:
+                seen_before = before.of_tenant() if reader == "tenant" else before
+                watch(self, *self.view_of(reader), seen_before, first, self.revision)
 
     def read_everything(self):
-        for self.node, restricted, way in itertools.product(self.nodes.all, (False, True), READS):
-            self.read(way, restricted)
+        for self.node, reader in itertools.product(self.nodes.all, READERS):
+            for way in READERS[reader]:
+                self.read(way, reader)
         dump(self, vectors=True)
 
 

@@ -8,7 +8,7 @@ import itertools
 import random
 
 from .model import FILTERS, PREFIXES, WORDS
-from .reads import READS
+from .reads import READERS
 
 WEIGHTS = {"put": 5, "etcd_put": 1, "patch": 3, "incr": 1, "txn": 3, "bulk": 6, "delete": 1, "delete_range": 1,
            "by_filter": 2, "expire": 1, "revoke": 1, "sync": 2, "dump": 2, "load": 2, "backup": 3, "restore": 5,
@@ -87,7 +87,8 @@ class Dice(random.Random):
             case "switch_model":
                 return maybe(0.8, rescued=prefix)
             case "read":
-                return {"way": self.choice(list(READS)), **maybe(0.4, restricted=True)}
+                reader, = self.choices(list(READERS), (2, 1, 1))
+                return {"way": self.choice(READERS[reader]), "reader": reader}
         return {}
 
 

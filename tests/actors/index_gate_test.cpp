@@ -28,7 +28,8 @@ protected:
       note(name + (is_slow ? "!" : ""));
     };
     gate.add_search({begin, [this, name] { return !unwanted.contains(name); },
-                     [this, name] { note(name + " expires"); }, [parts] { return parts; }});
+                     [this, name] { note(name + " expires"); }, [parts] { return parts; }, party,
+                     [this, name] { note(name + " is displaced"); }});
     run(gate);
   }
   void save(const std::string& name) {
@@ -67,6 +68,7 @@ protected:
   }
 
   index_gate gate{1};
+  party_id party; ///< of the next searches
   std::map<std::string, index_gate::reader> readers;
   std::set<std::string> unwanted;
   std::string events;
@@ -82,6 +84,35 @@ TEST_F(index_gate_test, quick_searches_and_changes_keep_their_order) {
   EXPECT_EQ(happened(), "b");
   end("b");
   EXPECT_EQ(happened(), "change c");
+}
+
+TEST_F(index_gate_test, a_party_without_slow_searches_gets_room_and_every_second_turn) {
+  const auto give_up = [this](const std::string& name) { gate.repeat(readers.at(name)); };
+  for (const auto* name : {"a", "b", "c", "d", "e"}) {
+    search(name);
+    next_turn(name);
+  }
+  give_up("e");
+  party = party_id{7};
+  search("modest");
+  happened();
+  next_turn("modest");
+  give_up("modest");
+  EXPECT_EQ(happened(), "modest- b-");
+  give_up("b");
+  EXPECT_EQ(happened(), "modest!");
+  for (const auto* name : {"a", "modest", "modest", "c", "modest"})
+    next_turn(name);
+  EXPECT_EQ(happened(), "modest+ c+ modest+ d+");
+}
+
+TEST_F(index_gate_test, a_full_gate_takes_the_search_of_a_party_with_fewer) {
+  for (std::size_t number = 0; !gate.full(); ++number)
+    search(std::to_string(number));
+  happened();
+  EXPECT_FALSE(gate.make_room_for(party));
+  EXPECT_TRUE(gate.make_room_for(party_id{7}));
+  EXPECT_EQ(happened(), std::to_string(index_gate::waiting_max) + " is displaced");
 }
 
 TEST_F(index_gate_test, slow_searches_take_turns_and_a_quick_one_waits_for_none_of_them) {

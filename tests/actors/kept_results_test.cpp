@@ -39,10 +39,11 @@ TEST(kept_results, a_cursor_of_another_process_is_none) {
 
 TEST(kept_results, what_is_no_cursor_is_refused) {
   kept_results p{77};
-  for (auto* text : {"", "-", "77", "77-1", "77-1-", "77-1-2-", "77-1-2x", "x77-1-2", "77--1-2", "77-1-10001",
-                     "99999999999999999999-1-1", "77-1--2"})
-    EXPECT_FALSE(p.parse(text)) << text;
-  EXPECT_TRUE(p.parse("77-1-10000"));
+  const auto own = p.cursor(1, 2).substr(0, p.cursor(1, 2).find('-'));
+  for (auto* text : {"", "-", "-1", "-1-", "-1-2-", "-1-2x", "--1-2", "-1-10001", "99-1-1", "-1--2"})
+    EXPECT_FALSE(p.parse(own + text)) << text;
+  EXPECT_FALSE(p.parse("x" + own + "-1-2"));
+  EXPECT_TRUE(p.parse(own + "-1-10000"));
 }
 
 TEST(kept_results, is_forgotten_after_its_time_unless_it_is_used) {
@@ -62,7 +63,7 @@ TEST(kept_results, is_forgotten_after_its_time_unless_it_is_used) {
 TEST(kept_results, the_least_used_go_first_when_there_are_too_many) {
   kept_results p{1};
   std::vector<std::uint64_t> numbers;
-  for (std::size_t i = 0; i < kept_results::entries_max; ++i)
+  for (std::size_t i = 0; i < kept_results::bytes_max / kept_results::entry_bytes_min; ++i)
     numbers.push_back(p.add(results_of(1), static_cast<std::int64_t>(i)));
   p.find(numbers[0], 1'000);
   auto newest = p.add(results_of(1), 1'001);
@@ -80,6 +81,18 @@ TEST(kept_results, bytes_are_bounded_and_the_newest_stays) {
   auto c = p.add(results_of(5, kept_results::bytes_max / 4), 3);
   EXPECT_EQ(p.find(b, 4), nullptr);
   EXPECT_NE(p.find(c, 4), nullptr);
+}
+
+TEST(kept_results, one_party_does_not_end_the_results_of_another) {
+  kept_results p{1};
+  const auto modest = p.add(results_of(1), 0);
+  for (const std::size_t bytes : {kept_results::bytes_max / 5, kept_results::bytes_max})
+    for (int count = 0; count < 6; ++count) {
+      auto large = results_of(1, bytes);
+      large.party = party_id{7};
+      EXPECT_NE(p.find(p.add(std::move(large), 0), 0), nullptr);
+    }
+  EXPECT_NE(p.find(modest, 0), nullptr);
 }
 
 } // namespace

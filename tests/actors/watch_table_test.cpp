@@ -1,6 +1,7 @@
 // The watches of a node: every watcher sees each change of its keys once and in order, however it asks.
 
 #include "tests/actors/watch_table_fixture.hpp"
+#include "tests/unverified_token.hpp"
 
 namespace troupe::test::watch_table_tests {
 namespace {
@@ -211,6 +212,46 @@ TEST(watch_table, groups_are_limited_and_go_soon_after_their_last_watch) {
   for (std::int64_t ms : {200, 400, 2'000})
     s.tick_to(ms);
   s.ask(3, key_watch("c", 1));
+}
+
+TEST(watch_table, the_party_with_the_most_groups_makes_room_for_another) {
+  watched_state s{{.group_bytes_max = 3'500}};
+  for (const auto* key : {"a", "b", "c"})
+    s.ask(static_cast<std::uint64_t>(*key), key_watch(key, 1));
+  s.settle();
+  EXPECT_TRUE(s.table.add({{}, 1, key_watch("d", 1), {s.now_ms, 1'000}}, party_id{7}));
+  EXPECT_EQ(s.answer('a').value().revision.value, 0U);
+  EXPECT_FALSE(s.table.add({{}, 2, key_watch("a", 1), {}}));
+  s.d.apply(putting("d", "v"));
+  s.settle();
+  EXPECT_EQ(keys_in(s.answer(1)), names{"d"});
+}
+
+TEST(watch_table, a_token_sees_the_values_that_fail_its_filter_as_absent) {
+  watched_state s;
+  for (const auto* value : {R"({"team":1})", R"({"team":2,"n":1})", R"({"team":2,"n":2})",
+                            R"({"team":1,"n":2})", R"({"team":1,"n":3})"})
+    s.d.apply(command_of({{}, {put_of("k", value, media_type::json)}, {}}));
+  s.d.apply(deleting("k"));
+  const auto seen_with = [&](const std::string& filter) {
+    auto asked = key_watch("k", 1);
+    asked.previous = true;
+    asked.filter = filter;
+    EXPECT_TRUE(s.table.add({{}, 1, asked, {s.now_ms, 1'000}, tenant({""}, "team=2")}));
+    s.settle();
+    names seen;
+    const auto events = s.answer(1).value().events;
+    for (const auto& one : *events)
+      for (const auto& e : one.changes)
+        seen.push_back(std::string{e.before ? e.before->value.view() : "none"} + " " +
+                       std::string{e.what == key_event::kind::put ? "" : "deleted"} +
+                       std::string{e.now.value.view()});
+    return seen;
+  };
+  const names all{R"(none {"team":2,"n":1})", R"({"team":2,"n":1} {"team":2,"n":2})",
+                  R"({"team":2,"n":2} deleted)"};
+  EXPECT_EQ(seen_with(""), all);
+  EXPECT_EQ(seen_with("n>=2"), (names{all[1], all[2]}));
 }
 
 TEST(watch_table, recent_events_are_read_in_steps) {

@@ -127,6 +127,12 @@ inline blob many_passages() {
   return encode_vectors({std::vector<passage>(count), std::vector<float>(2 * count, 1)});
 }
 
+/// Commands of format version 23.
+inline std::vector<command> level_29_commands() {
+  return {{{}, {}, access_change{signing_key{"admin", "k", signature_algorithm::es256, "der"}}},
+          {{}, {}, access_change{remove_signing_key{"a:b", "k"}}}};
+}
+
 /// Commands of format version 22, each for one reason.
 inline std::vector<command> level_27_commands() {
   return {{{}, {}, access_change{remove_role{"r"}, 7}},

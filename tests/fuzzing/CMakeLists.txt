@@ -11,7 +11,7 @@ if(TROUPE_PURE_ONLY)
   set(fuzz_libraries ${pure_libraries})
 else()
   set(fuzz_targets ${pure_targets} client_port embedder_answer http_answer http_request http_text peer_messages
-      etcd_messages grpc_frames import_file import_workbook text_file archive mcp_request)
+      etcd_messages grpc_frames import_file import_workbook text_file archive mcp_request token_text)
   set(fuzz_libraries ${pure_libraries} troupe::etcd_translation troupe::grpc_session
       troupe::rest troupe::http_embedder troupe::messages troupe::files troupe::formats troupe::backup_target)
   list(APPEND seed_sources seeds_grpc.cpp seeds_http.cpp seeds_import.cpp seeds_peers.cpp)
@@ -30,6 +30,7 @@ set(links_of_import_workbook troupe::formats)
 set(links_of_mcp_request troupe::rest)
 set(links_of_peer_messages troupe::messages)
 set(links_of_text_file troupe::files)
+set(links_of_token_text troupe::jwt)
 
 add_library(fuzz_support OBJECT support.cpp snapshot_check.cpp)
 target_link_libraries(fuzz_support PUBLIC troupe::fault_disk PRIVATE troupe::storage troupe_warnings)

@@ -53,6 +53,7 @@ extern const target snapshot_chunks;
 extern const target snapshot_file;
 extern const target start_line;
 extern const target text_file;
+extern const target token_text;
 extern const target vector_files;
 
 /// Aborts with this message unless `holds`.

@@ -135,6 +135,11 @@ void make_http_seeds(const seed_sink& keep) {
       R"("io.modelcontextprotocol/protocolVersion":"2026-07-28",)"
       R"("io.modelcontextprotocol/clientCapabilities":{}}})",
       "\nmcp-protocol-version:2026-07-28\nmcp-method:tools/call\nmcp-name:=?base64?Z2V0?=");
+  keep("token_text", "claims",
+       std::string{R"({"alg":"EdDSA","kid":"k"})"} + '\0' +
+           R"({"iss":"a","sub":"b","exp":1.5e3,"nbf":0,"read":["a/",""],"filter":"t=a OR n IN [1, 2]"})" +
+           '\0' + std::string(64, 's'));
+  keep("token_text", "encoded", "eyJhbGciOiJub25lIn0.e30.");
 }
 
 } // namespace troupe::fuzzing

@@ -158,6 +158,12 @@ void make_retrieval_seeds(const seed_sink& keep) {
     entries += entry_of(0, 1, c);
   }
   keep("apply", "level-27", entries);
+  entries += entry_of(0, 1, {{}, {}, raise_feature_level{levels::signing_keys}});
+  for (int number = 0; const auto& c : samples::level_29_commands()) {
+    keep("commands", "level-29-" + std::to_string(number++), '\0' + std::string(encode_command(c).view()));
+    entries += entry_of(0, 1, c);
+  }
+  keep("apply", "level-29", entries);
   std::vector<request> searches;
   for (const auto& one : samples::retrievals())
     searches.push_back({1, 500, one});

@@ -12,20 +12,20 @@ std::span<const target> targets() {
 #ifndef TROUPE_FUZZ_PURE_ONLY
       client_port, embedder_answer, http_answer,  http_request,   http_text,       peer_messages,
       text_file,   import_file,     grpc_frames,  etcd_messages,  import_workbook, archive,
-      mcp_request,
+      mcp_request, token_text,
 #endif
   };
   return known;
 }
 
 std::span<const std::string_view> all_names() {
-  static constexpr std::array<std::string_view, 29> names{
+  static constexpr std::array<std::string_view, 30> names{
       "apply",          "client_port",     "cluster_file",  "commands",      "embedder_answer",
       "bootstrap",      "http_answer",     "http_request",  "http_text",     "log_files",
       "model_dir",      "node_file",       "peer_messages", "raft_core",     "search_query",
       "search_value",   "snapshot_chunks", "snapshot_file", "start_line",    "text_file",
       "vector_files",   "import_file",     "grpc_frames",   "etcd_messages", "saved_text",
-      "search_options", "import_workbook", "archive",       "mcp_request"};
+      "search_options", "import_workbook", "archive",       "mcp_request",   "token_text"};
   return names;
 }
 

@@ -88,6 +88,20 @@ protected:
   watch_streams streams{loop, *budget, std::bind_front(&test::fake_loop::offload, &loop)};
 };
 
+TEST_F(watch_streams_test, the_party_with_the_most_streams_makes_room_for_another) {
+  const auto begin_for = [&](party_id party, std::uint64_t client) {
+    return streams
+        .begin({}, quiet(1), std::make_shared<recording_sink>(out, client, watch_view{watch_request{}}),
+               party)
+        .has_value();
+  };
+  for (std::uint64_t client = 0; client < watch_streams::streams_max; ++client)
+    ASSERT_TRUE(begin_for(party_id{1}, client));
+  EXPECT_FALSE(begin_for(party_id{1}, 7));
+  EXPECT_TRUE(begin_for(party_id{2}, 7));
+  EXPECT_EQ(out.ended, std::vector<std::uint64_t>{0});
+}
+
 TEST_F(watch_streams_test, asks_again_when_the_client_has_taken_the_answer) {
   watch_request wanted;
   wanted.start = "a";

@@ -80,7 +80,10 @@ or_refusal<search_plan> plan_change(const search_context& c) {
 }
 
 void change_check::add(const engine_indexes& index, const key_ranges* readable, const key_ranges& keys) {
-  auto plan = plan_change({index, request_, readable, space_});
+  // A field that only values outside of the prefix have is no mistake, and gets a warning at most.
+  auto everywhere = request_;
+  everywhere.prefix.clear();
+  auto plan = plan_change({index, everywhere, readable, space_});
   if (!plan) {
     out_ = plan.error();
     return;

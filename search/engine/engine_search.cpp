@@ -48,9 +48,10 @@ void engine::add_highlights(const search_request& request, search_hit& hit, std:
   if (request.query.empty() && !c.wants_vectors()) return;
   if (!indexes().text || request.query.empty()) return add(nullptr);
   auto& last = c.caches->last_marked;
-  if (!last || *last != request || last->is_merged != (elsewhere != nullptr) || last->scope != c.scope)
-    last = {request.query, request.syntax,    request.typos,       request.as_you_type,
-            c.scope,       c.words_to_mark(), elsewhere != nullptr};
+  if (!last || *last != request || last->is_merged != (elsewhere != nullptr) || last->scope != c.scope ||
+      last->has_synonyms != c.has_synonyms())
+    last = {request.query, request.syntax,    request.typos,        request.as_you_type,
+            c.scope,       c.words_to_mark(), elsewhere != nullptr, c.has_synonyms()};
   add(or_null(last->query));
 }
 

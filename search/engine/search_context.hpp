@@ -23,6 +23,8 @@ public:
   bool wants_text() const { return request.mode != search_mode::semantic; }
   bool wants_vectors() const { return request.mode != search_mode::text; }
 
+  bool has_synonyms() const { return synonyms_ != nullptr; }
+
   // Precondition of the functions below: there is a text index.
   /// Returns the text index as the caller sees it, with only the readable documents. Never null.
   const index_view* view() const { return whole_view_ ? &*whole_view_ : readable_view_; }

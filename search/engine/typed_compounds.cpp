@@ -50,7 +50,7 @@ bool may_be_inner_joint(std::string_view whole, std::string_view first, std::str
 
 bool begins_many_documents(const index_view& view, std::string_view beginning) {
   std::uint64_t documents = 0;
-  return view.index().words().any_with_prefix(beginning, [&](term_id w) {
+  return view.any_completion(beginning, [&](term_id w) {
     return (documents += view.documents_with(w)) > split_beginning_documents_max;
   });
 }

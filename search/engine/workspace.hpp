@@ -32,6 +32,7 @@ public:
     std::optional<view_scope> scope;
     std::optional<query_node> query;
     bool is_merged; ///< other engines were searched too
+    bool has_synonyms;
 
     friend bool operator==(const marked_query& a, const search_request& b) {
       return a.text == b.query && a.syntax == b.syntax && a.typos == b.typos &&

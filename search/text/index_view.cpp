@@ -99,9 +99,13 @@ const std::vector<term_id>& index_view::own_words(std::string_view beginning) co
   return last.emplace(beginning, std::vector(found.begin(), found.end())).second;
 }
 
+bool index_view::any_completion(std::string_view beginning, const std::function<bool(term_id)>& fits) const {
+  if (reads_own_words()) return std::ranges::any_of(own_words(beginning), fits);
+  return index_.words().any_with_prefix(beginning, fits);
+}
+
 bool index_view::has_completion(std::string_view beginning) const {
-  if (reads_own_words()) return !own_words(beginning).empty();
-  return index_.words().any_with_prefix(beginning, [&](term_id w) { return term_of(w) != no_term; });
+  return any_completion(beginning, [&](term_id w) { return term_of(w) != no_term; });
 }
 
 std::vector<completion> index_view::completions_of(std::string_view beginning) const {

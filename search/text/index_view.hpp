@@ -12,6 +12,17 @@
 
 namespace troupe::search {
 
+/// Advances the cursor to one of these slots, unless it is at one; null stands for all. Returns false at the
+/// end.
+inline bool seek_among(posting_cursor& at, const slot_set* among) {
+  for (slot_t next = 0;
+       among != nullptr && at.slot() != no_slot && (next = among->next(at.slot())) != at.slot();) {
+    if (next == no_slot) return false;
+    at.seek(next);
+  }
+  return at.slot() != no_slot;
+}
+
 /// What a search worker keeps of one index for later searches.
 struct posting_caches {
   term_unions unions;
@@ -55,7 +66,9 @@ public:
   /// One for each word of the documents that begins so, in no particular order. Several may have the same
   /// term.
   std::vector<completion> completions_of(std::string_view beginning) const;
-  /// Returns whether there is such a word.
+  /// Returns whether a word that begins so fits. It may also ask about words of hidden documents.
+  bool any_completion(std::string_view beginning, const std::function<bool(term_id)>& fits) const;
+  /// Returns whether the documents have a word that begins so.
   bool has_completion(std::string_view beginning) const;
 
   /// Null: all.
@@ -64,15 +77,7 @@ public:
   bool hides(slot_t s) const { return some_ && !some_->slots.contains(s); }
   /// Whether so few documents are visible that it is faster to begin with them than with the postings.
   bool has_few() const { return some_ && some_->slots.is_list(); }
-  /// Advances the cursor to a visible slot, unless it is at one. Returns false at the end.
-  bool seek_visible(posting_cursor& at) const {
-    for (slot_t next = 0;
-         some_ && at.slot() != no_slot && (next = some_->slots.next(at.slot())) != at.slot();) {
-      if (next == no_slot) return false;
-      at.seek(next);
-    }
-    return at.slot() != no_slot;
-  }
+  bool seek_visible(posting_cursor& at) const { return seek_among(at, visible()); }
 
   std::uint64_t documents() const { return some_ ? some_->docs.size() : index_.slots().documents(); }
   std::uint64_t total_length() const { return some_ ? some_->total_length : index_.slots().total_length(); }

@@ -18,10 +18,10 @@ TEST(catalog, a_collection_has_its_own_dictionary) {
   s.put("reviews/1", R"({"text":"nice dres"})");
   search_request asked;
   asked.query = "dres";
-  asked.prefix = "shop/";
-  EXPECT_EQ(search_in(s.index, asked).total, 0u);
+  EXPECT_EQ(keys_of(search_in(s.index, asked)), keys{"reviews/1"});
   s.change("shop", {{"shop/"}});
   s.settle();
+  asked.prefix = "shop/";
   EXPECT_EQ(keys_of(search_in(s.index, asked)), keys{"shop/1"});
   EXPECT_EQ(s.find("dres", "shop"), keys{"shop/1"});
   EXPECT_EQ(s.find("dres"), keys{"reviews/1"});

@@ -198,6 +198,9 @@ TEST(narrow_queries, do_no_more_work_among_ten_times_as_many_values) {
              {"at>=1700600000 at<1700612000", "", nullptr},
              {"at>=2023-11-20T00:00:00Z at<2023-11-20T03:00:00Z", "", nullptr},
              {"open=true", "w1900", nullptr},
+             {"tenant=7 text:printer", "", nullptr},
+             {R"(tenant=7 -text:"printer w8" -text:"printer printer")", "", nullptr},
+             {"open=true", "w7 OR (printer -printer)", &tenant},
              {"open=true", "pri*", &tenant}}) {
       auto ask = text_ask_of(query.empty() ? "*" : query);
       ask.filter = filter;

@@ -141,6 +141,58 @@ TEST_F(engine_readable, follows_changes_between_searches) {
   }
 }
 
+TEST_F(engine_readable, a_prefix_confines_a_text_search_as_a_permission_does) {
+  const key_ranges own{{"a/"}};
+  for (int round = 0; round < 500; ++round) {
+    change(random() % 3);
+    auto r = any_request();
+    if (r.mode != search_mode::text) continue;
+    r.explain = false;
+    r.prefix = "a/";
+    // A prefix, unlike a permission, does not hide the synonyms.
+    mixed.erase("synonyms");
+    const auto found = mixed.search(r, nullptr, kept_space());
+    r.prefix.clear();
+    ASSERT_TRUE(found == alone.search(r, &own)) << r.query;
+  }
+}
+
+TEST_F(engine_readable, the_filter_of_a_token_hides_values_as_if_they_were_absent) {
+  auto all = make_engine(settings());
+  auto passing = make_engine(settings());
+  for (int round = 0; round < 1'500; ++round) {
+    for (auto changes = random() % 50 == 0 ? 200 : random() % 3; changes > 0; --changes, ++revision) {
+      const auto key = pick({"a/", "b/"}) + std::to_string(random() % 40);
+      const bool secret = random() % 2 == 0;
+      const auto value = "{\"x\":\"" + text(secret) + "\",\"" + (secret ? "hidden" : "y") + "\":\"" +
+                         text(secret) + "\",\"team\":" + (secret ? "1}" : "2}");
+      const auto meaning = vector();
+      for (auto* e : {&all, &passing}) {
+        put_json(*e, key, value, revision);
+        put_embedding(*e, key, revision, meaning);
+        if (revision % 7 == 0 || (secret && e == &passing)) e->erase(key);
+        e->merge_some();
+      }
+    }
+    auto r = any_request();
+    if (random() % 8 == 0) r.keys = {"a/1", "a/2", "a/3", "b/4"};
+    const key_ranges never_asked{{"a/", "b/", "unused" + std::to_string(round)}};
+    const auto expected = passing.search(r, &never_asked);
+    r.token_filter = "team=2";
+    ASSERT_TRUE(all.search(r, nullptr, kept_space()) == expected) << round << ": " << r.query;
+  }
+}
+
+TEST_F(engine_readable, the_filter_of_a_token_may_only_compare_and_otherwise_hides_everything) {
+  auto r = text_ask_of("*");
+  r.token_filter = "has:x";
+  EXPECT_GT(mixed.search(r).total, 0U);
+  for (const auto* filter : {"x:house", "-x:house", "has:x OR \"sun\"", "-at>now", "-x=", "(*)", " ", "[]"}) {
+    r.token_filter = filter;
+    EXPECT_EQ(mixed.search(r).total, 0U) << filter;
+  }
+}
+
 /// After a renumbering the slots may end where they did, as if nothing had happened.
 TEST(kept_view, is_given_up_when_the_slots_are_renumbered) {
   inverted_index index;
@@ -182,9 +234,9 @@ TEST(whole_texts, have_hashes_that_do_not_depend_on_other_documents) {
   }
 }
 
-TEST_F(engine_readable, a_prefix_alone_would_tell) {
+TEST_F(engine_readable, a_filter_of_the_request_alone_would_tell) {
   auto r = text_ask_of("house OR tree OR river");
-  r.prefix = "a/";
+  r.filter = "-has:hidden";
   EXPECT_NE(mixed.search(r).hits.at(0).score, alone.search(r).hits.at(0).score);
 }
 

@@ -82,6 +82,7 @@ bool has_few_matches(const inverted_index& index, const query_node& query) {
 
 fact_filter::way cheapest_way(const fact_filter& filter, const slot_set* among) {
   using enum fact_filter::way;
+  if (filter.estimate() == 0) return lookup;
   const auto best = filter.cost(lookup) < filter.cost(scan) ? lookup : scan;
   const bool can_test = among != nullptr && among->is_list();
   return can_test && filter.cost(test, among->list().size()) <= filter.cost(best) + among->list().size()

@@ -34,10 +34,11 @@ double occurrences_in(posting_cursor& at, const field_choice& fields) {
 
 template <class Use>
 void each_match(const index_view& view, std::span<const expansion> terms, const field_choice& fields,
-                Use use) {
+                const slot_set* among, Use use) {
   const auto& index = view.index();
+  const auto* wanted = among != nullptr ? among : view.visible();
   for (auto& e : terms)
-    for (posting_cursor at(index.postings(e.term), index.slots(), view.pacing()); view.seek_visible(at);
+    for (posting_cursor at(index.postings(e.term), index.slots(), view.pacing()); seek_among(at, wanted);
          at.next()) {
       const auto n = occurrences_in(at, fields);
       if (n > 0)
@@ -112,7 +113,7 @@ slot_t align(std::span<phrase_term> terms, slot_t target) {
 }
 
 std::vector<found_match> read_phrase(const index_view& view, const phrase_terms& wanted,
-                                     const field_choice& fields) {
+                                     const field_choice& fields, const slot_set* among) {
   const auto& index = view.index();
   std::vector<phrase_term> parts;
   for (std::size_t i = 0; i < wanted.size(); ++i) {
@@ -131,7 +132,7 @@ std::vector<found_match> read_phrase(const index_view& view, const phrase_terms&
   std::vector<found_match> found;
   std::vector<place_t> starts;
   const auto next_from = [&](slot_t s) {
-    if (view.has_few()) s = view.visible()->next(s);
+    if (among != nullptr) s = among->next(s);
     return s == no_slot ? s : align(aligned, s);
   };
   for (auto s = next_from(0); s != no_slot; s = next_from(s + 1)) {
@@ -217,13 +218,14 @@ double field_choice::average_length(const index_view& view) const {
 }
 
 std::vector<found_match> find_any(const index_view& view, std::span<const expansion> terms,
-                                  const field_choice& fields) {
+                                  const field_choice& fields, const slot_set* among) {
   const auto& index = view.index();
   std::vector<found_match> found;
   if (fields.nowhere()) return found;
   std::uint64_t postings = 0;
+  const std::uint64_t documents = among != nullptr ? among->count() : view.documents();
   for (auto& e : terms)
-    postings += std::min<std::uint64_t>(index.postings(e.term).live(), view.documents());
+    postings += std::min<std::uint64_t>(index.postings(e.term).live(), documents);
   const auto end = index.slots().end();
   if (terms.size() > 1 && postings > end / dense_share) {
     const auto& pacing = view.pacing();
@@ -233,7 +235,7 @@ std::vector<found_match> find_any(const index_view& view, std::span<const expans
       dense.resize(std::min<std::size_t>(end, dense.size() + 4'096));
       pacing.spend(20'000);
     }
-    each_match(view, terms, fields, [&](const found_match& m) { join(dense[m.slot], m); });
+    each_match(view, terms, fields, among, [&](const found_match& m) { join(dense[m.slot], m); });
     found.reserve(std::min<std::uint64_t>(postings, end));
     for (auto& m : dense) {
       pacing.spend(3);
@@ -242,7 +244,7 @@ std::vector<found_match> find_any(const index_view& view, std::span<const expans
     return found;
   }
   found.reserve(postings);
-  each_match(view, terms, fields, [&](const found_match& m) { found.push_back(m); });
+  each_match(view, terms, fields, among, [&](const found_match& m) { found.push_back(m); });
   if (terms.size() <= 1) return found;
   std::sort(found.begin(), found.end(),
             view.pacing().comparing([](auto& a, auto& b) { return a.slot < b.slot; }));
@@ -258,7 +260,8 @@ std::vector<found_match> find_any(const index_view& view, std::span<const expans
 }
 
 std::vector<found_match> find_phrase(const index_view& view, std::span<const std::string> terms,
-                                     std::span<const std::uint32_t> positions, const field_choice& fields) {
+                                     std::span<const std::uint32_t> positions, const field_choice& fields,
+                                     const slot_set* among) {
   if (fields.nowhere() || terms.empty() || terms.size() != positions.size()) return {};
   phrase_terms wanted;
   for (std::size_t i = 0; i < terms.size(); ++i) {
@@ -267,8 +270,9 @@ std::vector<found_match> find_phrase(const index_view& view, std::span<const std
     wanted.emplace_back(id, positions[i] - positions[0]);
   }
   std::sort(wanted.begin(), wanted.end());
-  const auto find = [&] { return read_phrase(view, wanted, fields); };
-  return fields.everywhere() && !view.has_few() ? view.phrase_matches(wanted, find) : find();
+  if (among == nullptr && view.has_few()) among = view.visible();
+  const auto find = [&] { return read_phrase(view, wanted, fields, among); };
+  return fields.everywhere() && among == nullptr ? view.phrase_matches(wanted, find) : find();
 }
 
 } // namespace troupe::search

@@ -66,9 +66,10 @@ std::vector<std::string_view> beginnings_near(const index_view& view, std::strin
 
 /// Documents of the view with any of the terms. When terms of several distances occur in one document, the
 /// smallest distance counts. Only exact matches count their occurrences: a word that is misspelt often must
-/// not rank above one that is spelt correctly once.
+/// not rank above one that is spelt correctly once. With `among`, here and for a phrase, other documents may
+/// be left out, and hidden ones among them be found.
 std::vector<found_match> find_any(const index_view& view, std::span<const expansion> terms,
-                                  const field_choice& fields);
+                                  const field_choice& fields, const slot_set* among = nullptr);
 
 /// Returns the documents of the view that have the whole number which a word spells, perhaps with leading
 /// zeros, in one of these fields. Returns nothing unless that number is above number_word_max, and
@@ -82,6 +83,7 @@ std::uint32_t as_frequency(double occurrences);
 /// Documents in which the terms occur at these relative positions within one text part. `positions` ascend,
 /// one for each term.
 std::vector<found_match> find_phrase(const index_view& view, std::span<const std::string> terms,
-                                     std::span<const std::uint32_t> positions, const field_choice& fields);
+                                     std::span<const std::uint32_t> positions, const field_choice& fields,
+                                     const slot_set* among = nullptr);
 
 } // namespace troupe::search

@@ -24,8 +24,8 @@ constexpr std::uint64_t counted_variants_max = 1'024;
 
 class planner {
 public:
-  planner(const index_view& view, const bm25& rank, const text_request& ask)
-      : index_(view.index()), view_(view), rank_(rank), ask_(ask) {}
+  planner(const index_view& view, const bm25& rank, const text_request& ask, bool needs_scores)
+      : index_(view.index()), view_(view), rank_(rank), ask_(ask), needs_scores_(needs_scores) {}
 
   /// May match documents that the view hides, but no score depends on them.
   cursor_ptr whole() {
@@ -83,17 +83,26 @@ private:
     std::vector<cursor_ptr> unwanted;
     std::vector<const query_node*> conditions;
     for (auto& child : n.children)
-      if (has_only_facts(child))
-        conditions.push_back(&child);
-      else
-        (child.negated ? unwanted : wanted).push_back(node(child));
-    if (!conditions.empty()) {
-      auto found = has_few_matches(index_, n) ? matches_of_rarest(wanted) : std::nullopt;
-      filter_plan all{view_, conditions};
-      wanted.push_back(set_matches(all.matches(found ? &*found : candidates(), ask_.steps)));
+      if (has_only_facts(child)) conditions.push_back(&child);
+    // The conditions come first, unless the words are rare.
+    std::optional<slot_set> passing;
+    if (!conditions.empty() && !has_few_matches(index_, n))
+      passing = filter_plan{view_, conditions}.matches(candidates(), ask_.steps);
+    const auto* outer = std::exchange(candidates_, passing ? &*passing : candidates_);
+    for (auto& child : n.children)
+      if (!has_only_facts(child)) (child.negated ? unwanted : wanted).push_back(node(child));
+    candidates_ = outer;
+    if (!conditions.empty() && !passing) {
+      const auto found = matches_of_rarest(wanted);
+      passing = filter_plan{view_, conditions}.matches(found ? &*found : candidates(), ask_.steps);
     }
+    if (passing) wanted.push_back(set_matches(*std::move(passing)));
     if (wanted.empty()) wanted.push_back(set_matches(everything()));
-    return make_conjunction(std::move(wanted), std::move(unwanted), {});
+    // Otherwise it would look for a match beyond the candidates, through all documents that are excluded.
+    std::vector<cursor_ptr> unscored;
+    if (!unwanted.empty() && candidates() != nullptr && candidates()->is_list())
+      unscored.push_back(set_matches(*candidates()));
+    return make_conjunction(std::move(wanted), std::move(unwanted), std::move(unscored));
   }
   /// Returns a list that has all their common matches, if that is quick to make.
   std::optional<slot_set> matches_of_rarest(std::span<const cursor_ptr> all) const {
@@ -256,7 +265,7 @@ private:
       return word_matches(view_, id, idf, rank_, {n.text, label_of(n)});
     }
     const expansion one{id, 0};
-    return listed(find_any(view_, {&one, 1}, fields), n, n.text);
+    return listed(find_any(view_, {&one, 1}, fields, only_needed()), n, n.text);
   }
   cursor_ptr phrase(const query_node& n) {
     if (n.terms.size() == 1 && n.parts.empty()) {
@@ -266,14 +275,16 @@ private:
       single.text = n.terms.front();
       return or_large_number(word(single), single);
     }
-    return listed(find_phrase(view_, n, choice(n)), n, joined(n.terms));
+    auto found = n.parts.empty() ? find_phrase(view_, n.terms, n.positions, choice(n), only_needed())
+                                 : find_phrase(view_, n, choice(n));
+    return listed(std::move(found), n, joined(n.terms));
   }
   cursor_ptr fuzzy(const query_node& n) {
     const unsigned distance = std::min<unsigned>(n.distance, std::size(fuzzy_scores) - 1);
     return expanded(n, expand_fuzzy(view_, n.text, distance), n.text + "~" + std::to_string(distance));
   }
   cursor_ptr expanded(const query_node& n, const std::vector<expansion>& terms, std::string name) {
-    return listed(find_any(view_, terms, choice(n)), n, std::move(name));
+    return listed(find_any(view_, terms, choice(n), only_needed()), n, std::move(name));
   }
   cursor_ptr listed(std::vector<found_match> found, const query_node& n, std::string name) {
     view_.pacing().spend(found.size() * 4);
@@ -331,7 +342,11 @@ private:
   }
 
   /// Returns slots beyond which no match is needed, because plan() leaves those out. Null: all are.
-  const slot_set* candidates() const { return ask_.among != nullptr ? ask_.among : view_.visible(); }
+  const slot_set* candidates() const { return candidates_; }
+  /// Returns the candidates if they are few, and no score depends on how many other documents match.
+  const slot_set* only_needed() const {
+    return !needs_scores_ && candidates_ != nullptr && candidates_->is_list() ? candidates_ : nullptr;
+  }
   /// Precondition: has_only_facts(n).
   slot_set facts(const query_node& n) const {
     return filter_plan{view_, n}.matches(candidates(), ask_.steps);
@@ -346,14 +361,16 @@ private:
   const index_view& view_;
   const bm25& rank_;
   const text_request& ask_;
+  bool needs_scores_;
+  const slot_set* candidates_ = ask_.among != nullptr ? ask_.among : view_.visible();
   std::size_t listed_ = 0;                                     ///< at most listed_max
   std::map<std::string, std::vector<completion>> completions_; ///< by beginning
 };
 
 } // namespace
 
-cursor_ptr plan(const index_view& view, const bm25& rank, const text_request& ask) {
-  auto matches = planner(view, rank, ask).whole();
+cursor_ptr plan(const index_view& view, const bm25& rank, const text_request& ask, bool needs_scores) {
+  auto matches = planner(view, rank, ask, needs_scores).whole();
   if (ask.among != nullptr) matches = make_restriction(std::move(matches), *ask.among, ask.among->count());
   if (!view.visible()) return matches;
   return make_restriction(std::move(matches), *view.visible(), view.documents());

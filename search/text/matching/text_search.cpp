@@ -249,7 +249,7 @@ double typical_score(const index_view& view, const text_request& ask) {
 slot_set find_all(const index_view& view, const text_settings& settings, const text_request& ask) {
   const auto& slots = view.index().slots();
   const auto rank = ranking(view, settings);
-  const auto matches = plan(view, rank, ask);
+  const auto matches = plan(view, rank, ask, false);
   slot_set all(slots.end());
   if (matches->insert_all(all)) {
     all.keep_live(slots);
@@ -265,7 +265,7 @@ slot_set find_all(const index_view& view, const text_settings& settings, const t
 
 bool has_matches(const index_view& view, const text_settings& settings, const text_request& ask,
                  std::size_t count) {
-  const auto matches = plan(view, ranking(view, settings), ask);
+  const auto matches = plan(view, ranking(view, settings), ask, false);
   for (; count > 0 && matches->slot() != no_slot; --count)
     matches->next();
   return count == 0;

@@ -26,7 +26,7 @@ async function registerNewKey() {
   await access.removeSigningKey(USER, KEY_ID).catch((error) => {
     if (!(error instanceof NotFound)) throw error;
   });
-  await access.addSigningKey(USER, KEY_ID, await exportSPKI(publicKey));
+  await access.putSigningKey(USER, KEY_ID, await exportSPKI(publicKey));
   return privateKey;
 }
 

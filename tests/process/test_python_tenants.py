@@ -38,10 +38,10 @@ def admin(cluster, connect):
 
 def test_signing_keys_are_added_listed_and_removed(cluster, admin, connect):
     signer = Signer(new_user(cluster, read=["t/"])["user"], "2024?#%")
-    admin.add_signing_key(signer.user, signer.key_id, signer.public_key.encode())
+    admin.put_signing_key(signer.user, signer.key_id, signer.public_key.encode())
     assert SigningKey(signer.user, signer.key_id, "EdDSA", signer.public_key) in admin.signing_keys()
     with pytest.raises(Conflict):
-        admin.add_signing_key(signer.user, signer.key_id, Signer("other").public_key)
+        admin.put_signing_key(signer.user, signer.key_id, Signer("other").public_key)
     with connect(lambda: signer.sign(["t/"], "own=true", sub="acme")) as db:
         assert {"subject": "acme", "filter": "own=true"}.items() <= db.whoami()["signed_token"].items()
         admin.remove_signing_key(signer.user, signer.key_id)

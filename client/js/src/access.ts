@@ -218,7 +218,7 @@ export class Access {
    * Lets the tokens that are signed with this key read what the user may read, or a part of it. `publicKey` is in PEM.
    * Throws `NotFound` for an unknown user, and `Conflict` if another key has this id.
    */
-  async addSigningKey(user: string, id: string, publicKey: string, options: CallOptions = {}): Promise<void> {
+  async putSigningKey(user: string, id: string, publicKey: string, options: CallOptions = {}): Promise<void> {
     const target = `/v1/signing-keys/${segment(user)}/${segment(id)}`;
     await this.transport.json(change(withJson("PUT", target, { public_key: publicKey })), options);
   }

@@ -124,16 +124,16 @@ describe("a signed token with a filter", LIMIT, () => {
     await admin.access.putUser("app", { roles: ["app"] });
     await admin.access.putUser("ada", { roles: ["admin"], password: "correct horse battery" });
     await admin.login("ada", "correct horse battery");
-    await admin.access.addSigningKey("app", "k1", key.publicKey);
+    await admin.access.putSigningKey("app", "k1", key.publicKey);
   });
   after(() => cluster.stop());
 
   it("works from the addition of its key until the removal, and whoami describes it", async () => {
     const id = "2024?#%";
-    await admin.access.addSigningKey("app", id, key.publicKey);
+    await admin.access.putSigningKey("app", id, key.publicKey);
     const listed = (await admin.access.signingKeys()).find((one) => one.id === id);
     assert.deepEqual(listed, { user: "app", id, algorithm: "EdDSA", publicKey: key.publicKey });
-    await assert.rejects(admin.access.addSigningKey("app", id, newKey().publicKey), Conflict);
+    await assert.rejects(admin.access.putSigningKey("app", id, newKey().publicKey), Conflict);
     const db = cluster.connect({ token: () => tokenOf({ kid: id }) });
     const { user, roles, signedToken } = await db.whoami();
     const { expires, ...claims } = signedToken;

@@ -25,7 +25,7 @@ def kind(request):
     ("put", "use db.set(key, value)", "use await db.set(key, value)"),
     ("keys", "use [key for key in db.scan(", "use [key async for key in db.scan("),
     ("serach", "did you mean 'search'?", "did you mean 'search'?"),
-    ("zadd", "its methods are add_member, ", "its methods are add_member, "),
+    ("zadd", "its methods are add_member, backup_status, ", "its methods are add_member, backup_status, "),
 ])
 def test_the_error_for_an_unknown_method_suggests_a_real_one(kind, name, blocking, asynchronous):
     with pytest.raises(AttributeError) as raised:

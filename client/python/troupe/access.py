@@ -82,7 +82,7 @@ def login(user: str, password: str, ttl: Optional[Duration]) -> Request:
     return dataclasses.replace(new_token("/v1/login", ttl, user=user, password=password), is_login=True)
 
 
-def add_signing_key(user: str, id: str, public_key: Union[str, bytes]) -> Request:
+def put_signing_key(user: str, id: str, public_key: Union[str, bytes]) -> Request:
     pem = public_key.decode("utf-8-sig", "replace") if isinstance(public_key, bytes) else public_key
     return _change("PUT", _path("signing-keys", user, id), public_key=pem)
 

@@ -101,12 +101,12 @@ class AsyncAdminMethods(AsyncClientBase):
         """Makes a token for a user, valid for 30 days unless ``ttl`` says so."""
         return access.token_in(await self._transport.call(access.new_token("/v1/tokens", ttl, user=user, name=name)))
 
-    async def add_signing_key(self, user: str, id: str, public_key: Union[str, bytes]) -> None:
+    async def put_signing_key(self, user: str, id: str, public_key: Union[str, bytes]) -> None:
         """Lets the tokens that are signed with this key read what the user may read, or a part of it.
 
         ``public_key`` is in PEM. Raises NotFound for an unknown user, and Conflict if another key has this id.
         """
-        protocol.json_in(await self._transport.call(access.add_signing_key(user, id, public_key)))
+        protocol.json_in(await self._transport.call(access.put_signing_key(user, id, public_key)))
 
     async def remove_signing_key(self, user: str, id: str) -> None:
         """Ends its tokens, with their watches and cursors. Raises NotFound."""

@@ -359,7 +359,7 @@ const signingKeyPath = (user: string, id: string) => named(named("/v1/signing-ke
 
 export const putSigningKey = (user: string, id: string, pem: string): Action => ({
   ...withJson("PUT", signingKeyPath(user, id), { public_key: pem }),
-  ...calls("add_signing_key", "access.addSigningKey", argumentsOf([user, id, pem])),
+  ...calls("put_signing_key", "access.putSigningKey", argumentsOf([user, id, pem])),
 });
 
 export const removeSigningKey = (user: string, id: string): Action => ({

@@ -202,7 +202,7 @@ constexpr std::array table{
                                 "values. A larger one gets 413."),
     limits<&l::connections>("connections", 1, million,
                             "The open connections of all protocols together, except those of the C++ client "
-                            "and of the monitoring port."),
+                            "and of the monitoring port. Watches over HTTP may take seven eighths."),
     limits<&l::requests_in_flight>("requests_in_flight", 1, million,
                                    "The unanswered requests of all these connections. Further ones get 503."),
     limits<&l::requests_in_flight_bytes>(

@@ -22,7 +22,8 @@ inline constexpr problem_kind foreign_page{403, "foreign-page", "Cross-origin wr
 inline constexpr problem_kind no_such_route{404, "no-such-route", "There is no such route"};
 inline constexpr problem_kind key_not_found{404, "key-not-found", "The key does not exist"};
 inline constexpr problem_kind lease_not_found{404, "lease-not-found", "The lease does not exist"};
-inline constexpr problem_kind name_not_found{404, "name-not-found", "The user, role or token does not exist"};
+inline constexpr problem_kind name_not_found{404, "name-not-found",
+                                             "The user, role, token or signing key does not exist"};
 inline constexpr problem_kind collection_not_found{404, "collection-not-found",
                                                    "The collection does not exist"};
 inline constexpr problem_kind method_not_allowed{405, "method-not-allowed", "The method is not allowed"};

@@ -8,6 +8,7 @@ from support.access import start_with_access_control
 from support.cluster import Answer
 from support.deadline import wait_until
 from support.openapi import OFFICIAL_SCHEMA, Description, objects
+from support.signed_tokens import Signer
 from test_members import Growing
 
 SETTINGS = {
@@ -152,10 +153,14 @@ def access(api):
     api("POST /v1/login", {"user": "ada", "password": "a wrong password"}, 401)
     api("PUT /v1/kv/k", b"x", 403, {"Authorization": f"Bearer {login['token']}"})
     token = api("POST /v1/tokens", {"user": "ada", "ttl": "1h"}, 201).json()
-    for listing in ("roles", "users", "tokens", "whoami"):
+    signer = Signer("ada")
+    for key, status in ((signer.private_key, 400), (signer.public_key, 200), (Signer("ada").public_key, 409)):
+        api(f"PUT {signer.path}", {"public_key": key}, status)
+    assert api("GET /v1/whoami", headers={"Authorization": f"Bearer {signer.sign(['a/'])}"}).json()["signed_token"]
+    for listing in ("roles", "users", "tokens", "signing-keys", "whoami"):
         api(f"GET /v1/{listing}")
     api("DELETE /v1/roles/reader", status=409)
-    for name in (f"tokens/{token['id']}", "users/ada", "roles/reader"):
+    for name in (f"tokens/{token['id']}", f"signing-keys/ada/{signer.key_id}", "users/ada", "roles/reader"):
         api(f"DELETE /v1/{name}")
         api(f"DELETE /v1/{name}", status=404)
 
@@ -187,7 +192,7 @@ def refusals(api):
     """Provokes the refusals that every route has."""
     for template, path in api.description.document["paths"].items():
         for method, described in path.items():
-            line = f"{method.upper()} {template.format(key='k', id='1', name='n')}"
+            line = f"{method.upper()} {template.format(key='k', id='1', name='n', user='u')}"
             api(line, status=409, headers={"Troupe-Cluster-Id": "1" * 32})
             api(line, status=400, headers={"Troupe-Cluster-Id": "mine"})
             api(line, status=421 if "421" in described["responses"] else 200, headers={"Host": "other.example"})

@@ -11,7 +11,7 @@ import pytest
 from support.access import manage, start_with_access_control
 from support.deadline import wait_until
 from support.signed_tokens import Signer
-from support.tenant_questions import LAST_KEY, LAST_VALUE, Questions, Reader
+from support.tenant_questions import Questions, Reader
 from support.tenant_values import SETTINGS, Dice, Twins
 
 SEED = int(os.environ.get("TROUPE_SEED", 1))
@@ -95,6 +95,7 @@ def compare(clusters, read, condition, seed, condition_on_shared=None):
         # The node must not mistake the views and the watches of a token with the same prefixes for the tenant's.
         neighbour = reader(shared, signer.sign(read, "owner=bob OR public=true", sub="bob"))
         twins.fill()
+        twins.mark(read)  # The tenant's own node must have a revision, even if it has no value.
         for _ in range(ROUNDS):
             begun = [(kind, question, [question.answers(each) for each in (neighbour, on_shared, on_own)])
                      for _ in range(DRAWS // 2) for kind, question in questions.across_writes().items()]
@@ -103,7 +104,7 @@ def compare(clusters, read, condition, seed, condition_on_shared=None):
             twins.delete_a_range()
             twins.expire(seen=True)
             twins.expire(seen=False)
-            twins.put({prefix + LAST_KEY: LAST_VALUE for prefix in read})
+            twins.mark(read)
             for (kind, question, answers), first in zip(begun, firsts):
                 _, got, wanted = ([one, *rest] for one, rest in zip(first, answers))
                 found.add(kind, question, got, wanted)

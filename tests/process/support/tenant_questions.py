@@ -7,13 +7,11 @@ from urllib.parse import urlencode
 
 from .cluster import http_connection
 from .signed_tokens import Watch
-from .tenant_values import COLLECTIONS, COMMON_WORDS, KEYS, OWNERS, PREFIXES, RARE_FIELDS, RARE_WORDS, Dice
+from .tenant_values import COLLECTIONS, COMMON_WORDS, KEYS, MARK_KEY, OWNERS, PREFIXES, RARE_FIELDS, RARE_WORDS, Dice
 
 UNEQUAL_HEADERS = {"Date", "Content-Length", "Troupe-Cluster-Id"}
 HEADERS_WITH_REVISIONS = {"ETag", "Troupe-Revision"}
 WATCHED_FILTERS = ["price<50", "owner=eve OR owner=ada", "title:refund OR public=true"]
-# Each watched prefix gets this value after the other writes. It passes the filters of all tokens and watches.
-LAST_KEY, LAST_VALUE = "last", {"owner": "ada", "public": True, "price": 1}
 
 
 class Reader(contextlib.closing):
@@ -110,8 +108,8 @@ class OldRevision:
         yield from Request("GET", "/v1/kv", self.parameters | {"revision": revision}).answers(reader)
 
 
-def _is_last(event):
-    return event["changes"][-1]["key"].endswith(LAST_KEY)
+def _is_mark(event):
+    return event["changes"][-1]["key"].endswith(MARK_KEY)
 
 
 @dataclasses.dataclass
@@ -123,7 +121,7 @@ class Stream:
             yield watch.response.status
             for name, event in watch.events():
                 yield name, reader.plain(event)
-                if _is_last(event):
+                if _is_mark(event):
                     return
 
 
@@ -152,11 +150,12 @@ class LatePoll:
         revision = reader.revision(self.parameters["prefix"])
         yield
         while True:
-            body = reader.send("GET", "/v1/watch", self.parameters | {"from_revision": revision + 1, "wait": "1m"})
-            events, revision = body["body"]["events"], body["body"]["revision"]
-            yield from reader.plain(events)
-            if any(map(_is_last, events)):
-                return
+            answer = reader.send("GET", "/v1/watch", self.parameters | {"from_revision": revision + 1, "wait": "1m"})
+            revision = answer["body"]["revision"]
+            for event in answer["body"]["events"]:
+                yield reader.plain(event)
+                if _is_mark(event):
+                    return
 
 
 class Questions(Dice):
@@ -223,7 +222,7 @@ class Questions(Dice):
             "distinct": {"distinct": self.choice(["owner", "tags", field]), **maybe(0.5, group_size=2),
                          **maybe(0.5, q=self._word())},
             "warnings": {"filter": self._mistaken_filter()},
-            "places": {"near": "48.5,11.5,40km", "sort": "@distance", "collection": "desk"},
+            "places": {"near": "48.5,11.5,40km", "sort": "@distance", "prefix": self.choice(["desk/", "desk/1/"])},
             "keys": {"keys": [self._key() for _ in range(12)], **maybe(0.5, q=self._word())},
             "rules": {"q": self.choice(["refund", "broken refunds", "*"]), "limit": 30},
             "semantic": {"mode": "semantic", "vector": self.vector(), **by_meaning},
@@ -282,7 +281,7 @@ class Questions(Dice):
                 **self.maybe(0.2, values=False), **self.maybe(0.5, filter=self.choice(WATCHED_FILTERS))}
 
     def across_writes(self):
-        """The first answer to each of these comes before some writes, and the others after them."""
+        """The first answer to each of these comes before some writes that end with a mark, and the others after."""
         readable = {"prefix": self.choice(self.prefixes)}
         return {"stream": Stream(self._watched()), "waiting long poll": WaitingPoll(self._watched()),
                 "late long poll": LatePoll(self._watched()), "old revision": OldRevision(self._range() | readable),

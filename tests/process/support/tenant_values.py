@@ -10,6 +10,8 @@ SETTINGS = {"embedding": {"provider": "client", "name": "mine", "dimension": DIM
 # The keys of notes/ are in no collection.
 PREFIXES = [f"{kind}/{tenant}/" for kind in ("desk", "wiki", "notes") for tenant in (1, 2, 3)]
 KEYS = [f"{prefix}{folder}{number}" for prefix in PREFIXES for folder in ("", "old/") for number in range(12)]
+# This value passes the filters of all tokens and watches.
+MARK_KEY, MARK_VALUE = "mark", {"owner": "ada", "public": True, "price": 1}
 OWNERS = ["ada", "bob", "eve"]
 COMMON_WORDS = "printer login refund password shipping account broken missing the with payment running".split()
 # Few values have each of these, so a hidden value often has the only word that a query could be corrected to.
@@ -73,8 +75,10 @@ class Twins:
     def is_seen(self, key):
         return key in self._puts and self._sees(key, self._puts[key]["value"])
 
-    def put(self, values):
-        self._apply([{"put": {"key": key, "value": value, "vector": "drop"}} for key, value in values.items()])
+    def mark(self, prefixes):
+        """Puts a value that each watch of these prefixes sees, and deletes it again."""
+        self._apply([{"put": {"key": prefix + MARK_KEY, "value": MARK_VALUE}} for prefix in prefixes])
+        self._apply([{"delete": {"key": prefix + MARK_KEY}} for prefix in prefixes])
 
     def write_at_random(self, transactions):
         dice = self._dice

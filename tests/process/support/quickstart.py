@@ -25,7 +25,8 @@ class Checkout:
         self.tools = folder / "tools"
         (folder / "deploy").mkdir(parents=True)
         (folder / "examples").mkdir()
-        for name in ("deploy/quickstart", "deploy/cluster.toml", "examples/help-centre.json", "examples/products.csv"):
+        for name in ("deploy/quickstart", "deploy/toolchain.sh", "deploy/cluster.toml",
+                     "examples/help-centre.json", "examples/products.csv"):
             shutil.copy(CHECKOUT / name, folder / name)
         shutil.copytree(CHECKOUT / "deploy/quickstart_lib", folder / "deploy/quickstart_lib")
         self.script("deploy/install-dependencies", "#!/bin/sh\n")

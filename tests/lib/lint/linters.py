@@ -12,7 +12,8 @@ MYPY = ["/usr/bin/python3", "-B", "-m", "mypy", "--strict", "--follow-imports=si
 SHELLCHECK = ["shellcheck", "--external-sources"]
 HERE = pathlib.Path(__file__).resolve().parent
 ESLINT = [HERE / "node_modules/.bin/eslint", "--config", HERE / "eslint.config.mjs", "--max-warnings=0"]
-TSC = [HERE / "node_modules/.bin/tsc", "--strict", "--noEmit", "--project"]
+# typescript-eslint needs the API of TypeScript 6, so that release has the name `typescript`, and the compiler an alias.
+TSC = [HERE / "node_modules/typescript-7/bin/tsc", "--strict", "--noEmit", "--project"]
 
 
 def run(root, command, paths):

@@ -1,7 +1,6 @@
 // Decides to which node a request is sent, how often, and what the answers mean for it. No I/O and no clock.
 
 import { OutcomeUnknown, type TroupeError, Unavailable } from "./errors.js";
-import { randomHex } from "./json.js";
 import { type Answer, errorOf, hasProblem, type Request } from "./protocol.js";
 import { type FailureKind, inBrowser } from "./runtime.js";
 import type { Settings } from "./settings.js";
@@ -96,7 +95,7 @@ export class Attempts {
     this.limit = Math.max(attemptLimit(settings), request.waits ? request.waits + 1000 : 0);
     const needsKey = request.write === true && !request.repeatable;
     const mayHaveKey = settings.idempotencyKeys && !request.keyless && now >= memory.keylessUntil;
-    this.key = needsKey && mayHaveKey ? randomHex(16) : undefined;
+    this.key = needsKey && mayHaveKey ? randomKey() : undefined;
     this.once = needsKey && this.key === undefined;
   }
 
@@ -196,4 +195,9 @@ export class Attempts {
     if (answer.status !== 409) return true;
     return !this.request.repeatable && hasProblem(answer, "not-possible", "other-cluster");
   }
+}
+
+/** 32 hexadecimal digits. Pages on plain HTTP have no `crypto.randomUUID`. */
+function randomKey(): string {
+  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");
 }

@@ -4,51 +4,27 @@ import { InvalidRequest } from "./errors.js";
 
 /** That of stored values, and a little more for the request around them. */
 const DEPTH_MAX = 160;
-const LONE_SURROGATE = /\p{Surrogate}/u;
 
 /** JSON text that `stringifyJson` copies. */
 export class Verbatim {
   constructor(readonly text: string) {}
 }
 
-/** Hexadecimal digits. Not from `crypto` alone, which is no global in Node 18. */
-export function randomHex(bytes: number): string {
-  const drawn = new Uint8Array(bytes);
-  const source = (globalThis as { crypto?: Crypto }).crypto;
-  if (source) source.getRandomValues(drawn);
-  else drawn.forEach((_, at) => (drawn[at] = Math.random() * 256));
-  return Array.from(drawn, (byte) => byte.toString(16).padStart(2, "0")).join("");
-}
-
 /** As `JSON.parse`, but a whole number that a `number` cannot hold becomes a `bigint`. */
 export function parseJson(text: string): unknown {
-  const parsed: unknown = JSON.parse(text);
-  if (!/(?:^|[^\d."])\d{16}/.test(text)) return parsed;
-  // Revivers do not see the digits in Node 18, so these numbers pass as strings that no data can have.
-  const mark = randomHex(16);
-  const tokens = /"|-?\d[\d.eE+-]*/g;
-  let marked = "";
-  let copied = 0;
-  for (let found = tokens.exec(text); found; found = tokens.exec(text)) {
-    const token = found[0];
-    if (token === '"') {
-      let at = tokens.lastIndex;
-      while (text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
-      tokens.lastIndex = at + 1;
-    } else if (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token))) {
-      marked += `${text.slice(copied, found.index)}"${mark}${token}"`;
-      copied = tokens.lastIndex;
-    }
-  }
-  if (copied === 0) return parsed;
-  return JSON.parse(marked + text.slice(copied), (_, value: unknown) =>
-    typeof value === "string" && value.startsWith(mark) ? BigInt(value.slice(mark.length)) : value,
-  );
+  // A reviver makes parsing several times slower, so only texts that may have such a number get one.
+  if (!/(?:^|[^\d."])\d{16}/.test(text)) return JSON.parse(text);
+  return JSON.parse(text, exactly as (name: string, value: unknown) => unknown);
+}
+
+function exactly(_: string, value: unknown, context: { source: string }): unknown {
+  if (typeof value !== "number" || Number.isSafeInteger(value)) return value;
+  return /^-?\d+$/.test(context.source) ? BigInt(context.source) : value;
 }
 
 /** Refuses half of a surrogate pair, which UTF-8 would replace by U+FFFD. */
 export function wellFormed(text: string): string {
-  if (LONE_SURROGATE.test(text)) throw new InvalidRequest("a string has a lone surrogate, and is not valid Unicode");
+  if (!text.isWellFormed()) throw new InvalidRequest("a string has a lone surrogate, and is not valid Unicode");
   return text;
 }
 

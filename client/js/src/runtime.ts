@@ -26,11 +26,10 @@ interface Cause {
   message?: string;
   code?: string;
   syscall?: string;
-  address?: string;
   errors?: Cause[];
 }
 
-export function causeOf(error: unknown): Cause | undefined {
+function causeOf(error: unknown): Cause | undefined {
   const cause = ((error as { cause?: Cause } | undefined)?.cause ?? (inBun ? error : undefined)) as Cause | undefined;
   return cause?.errors?.[0] ?? cause; // one for each address of a name
 }

@@ -34,18 +34,13 @@ export function sleep(delay: number, signal?: AbortSignal, idle = false): Promis
 /** Waits until `event` settles, `delay` is over or the signal aborts, and keeps Node running for that long. */
 export async function waitFor(event: Promise<unknown>, delay: number, signal?: AbortSignal): Promise<void> {
   const over = new AbortController();
-  const unfollow = follow(signal, over);
-  await Promise.race([Promise.allSettled([event]), sleep(delay, over.signal)]);
+  await Promise.race([Promise.allSettled([event]), sleep(delay, either(over.signal, signal))]);
   over.abort();
-  unfollow();
 }
 
-/** Aborts `follower` with `signal`, until the result is called. Node 18 lacks `AbortSignal.any`. */
-export function follow(signal: AbortSignal | undefined, follower: AbortController): () => void {
-  const abort = () => follower.abort(signal?.reason);
-  if (signal?.aborted) abort();
-  signal?.addEventListener("abort", abort);
-  return () => signal?.removeEventListener("abort", abort);
+/** Aborts with the first of the two that does. */
+export function either(own: AbortSignal, given: AbortSignal | undefined): AbortSignal {
+  return given ? AbortSignal.any([own, given]) : own;
 }
 
 /** The time that a caller gives to something that takes many requests: a lock, or a step of a watch. */

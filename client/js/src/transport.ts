@@ -4,9 +4,9 @@ import { type Attempt, Attempts, Memory, NoAnswer } from "./attempts.js";
 import { OutcomeUnknown, Unavailable } from "./errors.js";
 import type { CallOptions } from "./options.js";
 import { type Answer, jsonIn, type Request } from "./protocol.js";
-import { causeOf, failureOf, resendsByItself, sentOnce } from "./runtime.js";
+import { failureOf, resendsByItself, sentOnce } from "./runtime.js";
 import type { Settings } from "./settings.js";
-import { after, follow, now, sleep, waitFor } from "./time.js";
+import { after, either, now, sleep, waitFor } from "./time.js";
 import { type Supplied, TokenSource } from "./token_source.js";
 
 export interface Limits extends CallOptions {
@@ -127,7 +127,7 @@ export class Transport {
     const deadline = now() + attempt.timeout;
     const exchange = new AbortController();
     const giveUp = (why: string) => exchange.abort(new NoAnswer("lost", why));
-    const unfollow = follow(signal, exchange);
+    const ended = either(exchange.signal, signal);
     let timer = after(attempt.timeout, () => giveUp("the request timed out"));
     const silence = attempt.probe && new AbortController();
     if (silence && attempt.probe)
@@ -144,7 +144,7 @@ export class Transport {
         headers: this.headersOf(request, attempt, token),
         body: (request.body ?? null) as BodyInit | null,
       };
-      const response = await this.fetch(address + request.target, once ? sentOnce(init) : init, exchange.signal);
+      const response = await this.fetch(address + request.target, once ? sentOnce(init) : init, ended);
       this.answeredAt.set(address, now());
       silence?.abort();
       clearTimeout(timer);
@@ -153,7 +153,7 @@ export class Transport {
       const body = new Uint8Array(await response.arrayBuffer());
       return { status, headers, body, cluster: headers.get("troupe-cluster-id") ?? undefined };
     } catch (error) {
-      const reason: unknown = exchange.signal.reason;
+      const reason: unknown = ended.reason;
       this.answeredAt.delete(address);
       if (reason instanceof NoAnswer) return reason;
       if (signal?.aborted) return new NoAnswer("lost", "aborted");
@@ -162,7 +162,6 @@ export class Transport {
     } finally {
       clearTimeout(timer);
       silence?.abort();
-      unfollow();
     }
   }
 
@@ -185,35 +184,24 @@ export class Transport {
       await sleep(pause, over);
       if (over.aborted) return false;
       const asking = new AbortController();
-      const unfollow = follow(over, asking);
       const timer = after(probe.timeout, () => asking.abort());
       try {
-        await (
-          await this.fetch(`${address}/healthz`, { headers: this.headersOf({}, {}, token) }, asking.signal)
-        ).arrayBuffer();
+        const init = { headers: this.headersOf({}, {}, token) };
+        const response = await this.fetch(`${address}/healthz`, init, either(asking.signal, over));
+        await response.arrayBuffer();
       } catch {
         return !over.aborted;
       } finally {
         clearTimeout(timer);
-        unfollow();
       }
     }
   }
 
-  private async fetch(url: string, init: RequestInit, signal: AbortSignal): Promise<Response> {
+  private fetch(url: string, init: RequestInit, signal: AbortSignal): Promise<Response> {
     // Browsers refuse a `fetch` with another `this`.
     const { fetch } = this.settings;
     // With their cache they send equal reads one after another, and without it they repeat each preflight.
     const cacheable = ["GET", "HEAD"].includes(init.method?.toUpperCase() ?? "GET");
-    const all: RequestInit = { ...init, signal, ...(cacheable && { cache: "no-store" }), redirect: "manual" };
-    try {
-      return await fetch(url, all);
-    } catch (error) {
-      // Node 18 tries only the first address of a name, and nodes listen on 127.0.0.1 by default.
-      const cause = causeOf(error);
-      const viaIpv4 = url.replace(/^http:\/\/localhost(?=[:/])/, "http://127.0.0.1");
-      if (cause?.syscall !== "connect" || cause.address !== "::1" || viaIpv4 === url) throw error;
-      return fetch(viaIpv4, all);
-    }
+    return fetch(url, { ...init, signal, ...(cacheable && { cache: "no-store" }), redirect: "manual" });
   }
 }

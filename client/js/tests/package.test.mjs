@@ -73,6 +73,11 @@ describe("the package, in an empty project", LIMIT, () => {
     assert.match(await run(project, process.execPath, "-e", script), /5/);
   });
 
+  it("gives require() and import the same classes", async () => {
+    const script = 'import("troupe").then(({ NotFound }) => console.log(NotFound === require("troupe").NotFound))';
+    assert.match(await run(project, process.execPath, "-e", script), /true/);
+  });
+
   it("has type declarations that compile in ES and CommonJS modules", async () => {
     const program = `import { Client, keyText } from "troupe";
       import { createSearchClient } from "troupe/instantsearch";
@@ -95,8 +100,10 @@ describe("the package, in an empty project", LIMIT, () => {
       }`;
     const files = ["typed.mts", "typed.cts"];
     for (const file of files) writeFileSync(join(project, file), program);
-    const flags = ["--strict", "--noEmit", "--skipDefaultLibCheck", "--module", "node16", "--target", "es2022"];
-    assert.equal(await run(project, process.execPath, COMPILER, ...flags, ...files), "");
+    for (const module of ["node16", "nodenext"]) {
+      const flags = ["--strict", "--noEmit", "--skipDefaultLibCheck", "--module", module, "--target", "es2022"];
+      assert.equal(await run(project, process.execPath, COMPILER, ...flags, ...files), "");
+    }
   });
 
   async function compileExamples(directory, forPages, flags) {

@@ -13,7 +13,7 @@ import sys
 import time
 from xml.etree import ElementTree
 
-from support.other_commit import run
+from support.other_commit import run, with_tools_of
 from support.programs import CHECKOUT
 
 LIMIT_SECONDS = 1800  # of one suite
@@ -146,6 +146,8 @@ class Run:
             self.runner = [sys.executable, "-B", "-m", "pytest"]
             command = [*self.runner, "-q", "--tb=short", "-rfEs", "-p", "no:cacheprovider", "--junitxml=results.xml",
                        "--basetemp=tmp", *(f"--deselect={suite.folder}/{test}" for test in self.left_out)]
+        if suite.name == "examples":  # compiles against the earlier library
+            command = [*with_tools_of(earlier_build.parents[1]), *command]
         self.started = time.monotonic()
         with open(folder / "log", "wb") as log:
             self.process = subprocess.Popen([*command, *suite.files(folder)], cwd=folder, stdin=subprocess.DEVNULL,
@@ -186,13 +188,17 @@ class Run:
         client = self.folder / "client/js"
         version = json.loads((client / "package.json").read_text())["version"]
         shutil.rmtree(client / "src")
+        # The new sources need their own compiler, which build.mjs fetches if it is missing.
+        shutil.rmtree(client / "node_modules", ignore_errors=True)
         shutil.copytree(CHECKOUT / "client/js", client, dirs_exist_ok=True,
                         ignore=shutil.ignore_patterns("tests", "README.md", "dist", "node_modules"))
+        if (modules := CHECKOUT / "client/js/node_modules").exists():
+            shutil.copytree(modules, client / "node_modules", symlinks=True)
         package = json.loads((client / "package.json").read_text())
         (client / "package.json").write_text(json.dumps({**package, "version": version}))
 
     def _skip_in_javascript(self, file, name):
-        """Node.js has an option for this only from version 22 on."""
+        """Unlike --test-skip-pattern, this counts the test as skipped, and notices if it does not exist."""
         path = self.folder / self.suite.folder / file
         text = path.read_text()
         if f'it("{name}"' not in text:

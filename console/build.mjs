@@ -4,12 +4,11 @@
 
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build } from "vite";
 
 if (process.argv.length !== 3) throw new Error("usage: node console/build.mjs FOLDER");
-const root = fileURLToPath(new URL(".", import.meta.url));
+const root = import.meta.dirname;
 const out = resolve(process.argv[2]);
 
 await build({
@@ -23,9 +22,9 @@ await build({
   build: {
     outDir: out,
     emptyOutDir: false,
-    target: "es2022",
+    target: "es2025",
     modulePreload: false,
-    rollupOptions: { output: { entryFileNames: "console.js", assetFileNames: "console[extname]" } },
+    rolldownOptions: { output: { entryFileNames: "console.js", assetFileNames: "console[extname]" } },
   },
 });
 

@@ -1,9 +1,9 @@
 // Saves the values of a prefix or of a search as a file.
 
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { download } from "../lib/download";
 import { counted } from "../lib/format";
-import { useTask } from "../node/hooks";
+import { useOnRemoval, useTask } from "../node/hooks";
 import { Failure } from "../node/send";
 import { Button, Segments, submitting } from "../ui/controls";
 import { Dialog } from "../ui/dialog";
@@ -28,7 +28,7 @@ export function ExportDialog({ name, what, pages, onClose }: Props) {
   const [read, setRead] = useState(0);
   const task = useTask();
   const request = useMemo(() => new AbortController(), []);
-  useEffect(() => () => request.abort(), []);
+  useOnRemoval(() => request.abort());
   const save = async () => {
     const items: Exported[] = [];
     let characters = 0;

@@ -5,7 +5,7 @@ import { type Bytes, fromText, fromWire, shown, toText } from "../lib/bytes";
 import { counted, number, size } from "../lib/format";
 import { allowLeaving, go, useLeaveWarning } from "../lib/route";
 import type { Imported } from "../node/documents";
-import { useLoad, useTask } from "../node/hooks";
+import { useLoad, useOnRemoval, useTask } from "../node/hooks";
 import { may, prefixes, useSession } from "../node/session";
 import { type Parameter, Unreadable, upload } from "../node/upload";
 import { Button, Check, Field, submitting } from "../ui/controls";
@@ -38,10 +38,12 @@ function Progress({ prefix, items, isNew }: { prefix: Bytes; items: number; isNe
   }, [written.loading]);
   const count = (isNew && written.data) || 0;
   return (
-    <label class="stack" role="status">
-      {count > 0 ? `${number(count)} of ${counted(items, "record")} are written…` : "Importing…"}
-      {count > 0 ? <progress key="some" max={items} value={count} /> : <progress key="none" />}
-    </label>
+    <div role="status">
+      <label class="stack">
+        {count > 0 ? `${number(count)} of ${counted(items, "record")} are written…` : "Importing…"}
+        {count > 0 ? <progress key="some" max={items} value={count} /> : <progress key="none" />}
+      </label>
+    </div>
   );
 }
 
@@ -114,7 +116,7 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
   const suggestions = [...(found?.suggestions ?? []), ...answers];
   const task = useTask();
   const isShown = useRef(true);
-  useEffect(() => () => void (isShown.current = false), []);
+  useOnRemoval(() => (isShown.current = false));
   useLeaveWarning(task.busy);
   // After a failure the preview is out of date.
   useEffect(() => {

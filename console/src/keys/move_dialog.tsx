@@ -1,10 +1,10 @@
 // Asks before keys are copied, renamed or deleted, and shows how many they are.
 
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { type Bytes, shown } from "../lib/bytes";
 import { counted, number } from "../lib/format";
 import { keysAsText, keysIn } from "../lib/lists";
-import { useLoad, useTask } from "../node/hooks";
+import { useLoad, useOnRemoval, useTask } from "../node/hooks";
 import { Button, Check, Field, submitting } from "../ui/controls";
 import { Dialog } from "../ui/dialog";
 import { Failed, toast } from "../ui/feedback";
@@ -43,7 +43,7 @@ export function MoveDialog({ verb, from: chosen, isPrefix, onDone, onClose }: Pr
   const [done, setDone] = useState(0);
   const task = useTask();
   const request = useMemo(() => new AbortController(), []);
-  useEffect(() => () => request.abort(), []);
+  useOnRemoval(() => request.abort());
   const deletes = verb === "Delete";
   const named = keysIn(typed)[0] ?? "";
   // A directory stays one.

@@ -118,14 +118,14 @@ export function TreeView({ tree, selected, onSelect, onDirectory }: Props) {
         onScroll={(event) => setTop(event.currentTarget.scrollTop)}
         onKeyDown={onKeyDown}
       >
-        <div style={{ height: rows.length * ROW_PX, paddingTop: first * ROW_PX }}>
+        <div style={{ height: `${rows.length * ROW_PX}px`, paddingTop: `${first * ROW_PX}px` }}>
           {inView.map((row, at) => (
             <div
               key={idOf(row)}
               id={`tree-row-${first + at}`}
               role="treeitem"
               class={first + at === active ? "active" : undefined}
-              style={{ height: ROW_PX, paddingLeft: 8 + 16 * Math.min(row.depth, 10) }}
+              style={{ height: `${ROW_PX}px`, paddingLeft: `${8 + 16 * Math.min(row.depth, 10)}px` }}
               aria-level={row.depth + 1}
               aria-posinset={row.place[0]}
               aria-setsize={row.place[1]}

@@ -65,6 +65,11 @@ export function useTask(): Task {
   return { busy: state.busy, failure: state.failure, run };
 }
 
+/** Calls the first render's `action` as the component is removed. `useEffect` would wait for the next paint. */
+export function useOnRemoval(action: () => void): void {
+  useLayoutEffect(() => action, []);
+}
+
 /** Whether `condition` has held for this long. */
 export function useLasting(condition: boolean, ms: number): boolean {
   const [lasting, setLasting] = useState(false);

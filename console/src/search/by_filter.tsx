@@ -1,9 +1,9 @@
 // Patches or deletes the results of a search, after they have been counted.
 
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { counted, number } from "../lib/format";
 import { jsonMistake, tokens } from "../lib/json";
-import { useLoad, useTask } from "../node/hooks";
+import { useLoad, useOnRemoval, useTask } from "../node/hooks";
 import { survivesPython } from "../node/quoting";
 import { Button, Field, Segments, submitting } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
@@ -64,7 +64,7 @@ function Confirmation({ results, onClose }: Props) {
   const [changed, setChanged] = useState(0);
   const task = useTask();
   const request = useMemo(() => new AbortController(), []);
-  useEffect(() => () => request.abort(), []);
+  useOnRemoval(() => request.abort());
   const dry = useLoad((signal) => selectionOf(results, signal), [task.failure]);
   const preview = dry.loading || dry.failure ? undefined : dry.data;
   const matched = preview?.count;

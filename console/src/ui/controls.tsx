@@ -1,6 +1,6 @@
 // Buttons and fields.
 
-import type { ComponentChildren, JSX } from "preact";
+import type { ComponentChildren, TargetedEvent } from "preact";
 import { useId } from "preact/hooks";
 import { Icon, type IconName } from "./icon";
 
@@ -106,13 +106,13 @@ export function Field({ label, hint, onInput, rows, type, ...rest }: FieldProps)
     autocapitalize: "off" as const,
     spellcheck: false,
     "aria-describedby": hint && `${id}-hint`,
-    onInput: (event: JSX.TargetedEvent<HTMLInputElement | HTMLTextAreaElement>) => onInput(event.currentTarget.value),
+    onInput: (event: TargetedEvent<HTMLInputElement | HTMLTextAreaElement>) => onInput(event.currentTarget.value),
     ...rest,
   };
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      {rows ? <textarea rows={rows} {...common} /> : <input type={type ?? "text"} {...common} />}
+      {rows ? <textarea rows={rows} {...common} /> : <input {...(type ? { type } : { type: "text" })} {...common} />}
       {hint && <small id={`${id}-hint`}>{hint}</small>}
     </div>
   );

@@ -1,11 +1,9 @@
 // Runs what "Copy as code" offers.
 
 import { execFile } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { bundled, inCheckout } from "./bundle.mjs";
 import { button, dialog, radio, sees } from "./visit.mjs";
-
-const inCheckout = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 
 function run(program, args, input, environment = {}) {
   const running = promisify(execFile)(program, args, { env: { ...process.env, no_proxy: "*", ...environment } });
@@ -17,8 +15,8 @@ const RUNNERS = {
   curl: (code) => run("sh", ["-e"], code),
   Python: (code) => run("/usr/bin/python3", ["-B", "-"], code, { PYTHONPATH: inCheckout("client/python") }),
   JavaScript: async (code) => {
-    const options = ["--bundle", "--format=esm", `--alias:troupe=${inCheckout("client/js/src/index.ts")}`];
-    const program = await run(inCheckout("console/node_modules/.bin/esbuild"), options, code);
+    const client = await bundled("client/js/src/index.ts");
+    const program = code.replace('from "troupe"', `from "${client}"`);
     return run(process.execPath, ["--input-type=module"], program);
   },
 };

@@ -1,14 +1,9 @@
 // The parts of the console that need no page, in states that real nodes reach only with effort.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { fileURLToPath } from "node:url";
+import { bundled } from "./bundle.mjs";
 
-function load(path) {
-  const cwd = fileURLToPath(new URL("../../../console", import.meta.url));
-  const code = execFileSync("node_modules/.bin/esbuild", ["--bundle", "--format=esm", `src/${path}.ts`], { cwd });
-  return import(`data:text/javascript;base64,${code.toString("base64")}`);
-}
+const load = async (path) => import(await bundled(`console/src/${path}.ts`));
 
 export async function jsonAsText() {
   const { compact, indent, members, parseKeepingValues } = await load("lib/json");

@@ -1,0 +1,3 @@
+// Vite bundles the style sheets that a module imports.
+
+declare module "*.css" {}

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from . import conda
 
-PACKAGES = ("langgraph=1.1", "langchain-core=1.2", "python=3.12", "pytest", "numpy", "nodejs=24")
+PACKAGES = ("langgraph=1.1", "langchain-core=1.2", "python=3.12", "pytest", "numpy", "nodejs=26")
 
 
 def python(directory: Path | None = None) -> Path:

@@ -1,19 +1,24 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(troupe VERSION 0.7.0 LANGUAGES C CXX)
 # What the programs print. Between releases it is the next release with "-dev".
 set(TROUPE_VERSION ${PROJECT_VERSION}-dev)
 # For dpkg and pkg-config, which sort only a tilde before the release.
 string(REPLACE "-" "~" TROUPE_PACKAGE_VERSION ${TROUPE_VERSION})
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # there are none, and the scan would preprocess each source once more
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "troupe needs GCC 16 or newer, and ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}")
+endif()
+
 option(TROUPE_PURE_ONLY "Build only the folders that know no CAF (used by the tsan preset)" OFF)
 option(TROUPE_WEB_PAGES "Build the console and /docs into the server, which needs Node.js and packages from npm" ON)
-option(TROUPE_WERROR "Treat the warnings of Debian 12's compilers as errors" ON)
+option(TROUPE_WERROR "Treat the warnings of GCC 16 and clang 22 as errors" ON)
 option(TROUPE_QUICK_BUILD "Hardly optimise the clients, and the code of the server that no request runs" OFF)
 option(TROUPE_TESTS "Build the tests" ON)
 option(TROUPE_TEST_PER_FILE "Make a program of each test file, instead of one for each directory" OFF)

@@ -3,18 +3,18 @@
 
 add_library(troupe_warnings INTERFACE)
 target_compile_options(troupe_warnings INTERFACE -Wall -Wextra -Wpedantic -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough)
-# Warnings are errors with the compilers of Debian 12, which the tests use. A newer compiler's must not stop a user's build.
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13
-   OR CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
+# Warnings are errors with the compilers that the tests use. A newer compiler's must not stop a user's build.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 17
+   OR CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 23)
   target_compile_options(troupe_warnings INTERFACE $<$<BOOL:${TROUPE_WERROR}>:-Werror>)
 endif()
-# g++ 12 emits false warnings when a variant or optional is moved in inlined code (GCC bugs 80635, 105562).
+# g++ emits false warnings when a variant or optional is moved in inlined code (GCC bugs 80635, 105562).
 # ccache supports gcc's precompiled headers only with -fpch-preprocess, which clang does not have.
 target_compile_options(troupe_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -fpch-preprocess>)
 # A unity build includes the source files, so g++ takes what they define for the content of headers.
 target_compile_options(troupe_warnings INTERFACE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<BOOL:${CMAKE_UNITY_BUILD}>>:-Wno-subobject-linkage>)
-# clang 14 does not notice that a generic lambda uses `this` to call a member.
-target_compile_options(troupe_warnings INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-lambda-capture>)
+# Debian 12's Abseil includes <ciso646>, which has a #warning.
+target_compile_options(troupe_warnings INTERFACE -Wno-cpp)
 
 # troupe_library(<name> [FOLDERS ...] [SOURCES ...] [PRECOMPILED <set>] LINKS ...): a static library named
 # troupe_<name>, built from all .cpp files in the folders and from the listed sources. New files in a folder are found

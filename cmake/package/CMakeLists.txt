@@ -7,7 +7,7 @@ set(parts base command raft messages tls middleman client)
 list(TRANSFORM parts REPLACE "(.+)" "$<TARGET_OBJECTS:troupe_\\1>" OUTPUT_VARIABLE objects)
 add_library(troupe_client_package STATIC ${objects})
 set_target_properties(troupe_client_package PROPERTIES OUTPUT_NAME troupe EXPORT_NAME client LINKER_LANGUAGE CXX)
-target_compile_features(troupe_client_package INTERFACE cxx_std_20)
+target_compile_features(troupe_client_package INTERFACE cxx_std_23)
 target_link_libraries(troupe_client_package
   INTERFACE CAF::io Boost::headers Boost::serialization OpenSSL::SSL)
 

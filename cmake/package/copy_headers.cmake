@@ -2,7 +2,7 @@
 # "troupe/", so that no generic name such as base/ or command/ is on the include path of users.
 # Included at install time with SOURCE, TO and the list HEADERS set.
 cmake_policy(PUSH)
-cmake_policy(VERSION 3.25) # install scripts begin without policies
+cmake_policy(VERSION 4.4) # install scripts begin without policies
 set(seen ${HEADERS})
 while(HEADERS)
   list(POP_FRONT HEADERS header)

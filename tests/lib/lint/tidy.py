@@ -6,6 +6,7 @@ import os
 import pathlib
 import re
 import shlex
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from . import files
@@ -62,15 +63,21 @@ def flags_of_all(targets):
     return tuple(word for flag in dict.fromkeys(words) for word in flag)
 
 
+def standard_library_of_gcc():
+    """The flag for the library of the g++ in the PATH. By itself clang takes that of Debian's g++."""
+    libgcc = subprocess.run(["g++", "-print-libgcc-file-name"], capture_output=True, text=True, check=True).stdout
+    return f"--gcc-install-dir={pathlib.Path(libgcc).parent}"
+
+
 def check_unit(root, build, target, paths, run):
     # The static analyzer looks into included sources only if the unit has this name.
     unit = build / f"UnifiedSource-{target.name}.cpp"
     unit.write_text("".join(lines_of_unit(paths)))
-    command = ["clang-tidy", "--quiet", "--warnings-as-errors=*", f"--config-file={root / '.clang-tidy'}",
+    command = ["clang-tidy-22", "--quiet", "--warnings-as-errors=*", f"--config-file={root / '.clang-tidy'}",
                "--header-filter=(" + "|".join(re.escape(path) for path in paths) + ")$"]
     if all(files.is_test(path) for path in paths):
         command.append("--checks=-clang-analyzer-*")  # each of GoogleTest's assertions doubles its paths
-    return run(root, [*command, unit, "--", *WARNINGS, *SHALLOW], target.flags)
+    return run(root, [*command, unit, "--", standard_library_of_gcc(), *WARNINGS, *SHALLOW], target.flags)
 
 
 def complaints_about(root, paths, run):

@@ -1,7 +1,7 @@
 # What `cmake --install` installs, and how deploy/package makes Debian packages from it: one package for each component.
 #
 #   component    package              contents
-#   server       troupe               programs, manual pages, completion; in the package also the service and its files
+#   server       troupe               programs, GCC's runtime, manuals, completion; in the package also the service
 #   model-minilm troupe-model-minilm  the built-in model, all-MiniLM-L6-v2
 #   python       python3-troupe       the Python client
 #   client-dev   libtroupe-client-dev the C++ client
@@ -9,7 +9,31 @@
 # EXCLUDE_FROM_ALL marks what only the packages contain.
 include(GNUInstallDirs)
 
-install(TARGETS trouped troupe troupe-recover COMPONENT server)
+set(programs trouped troupe troupe-recover)
+install(TARGETS ${programs} COMPONENT server)
+
+# Debian's libstdc++ and libgcc_s are too old, so the programs bring the compiler's, in lib/troupe beside their bin/, in
+# the build as in an installation. Debian's libraries then use these too: a process has one library of a name. The
+# copies lose their own search path, which would lead to directories above the installation.
+set(runtime "")
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/lib/troupe)
+foreach(library libstdc++.so.6 libgcc_s.so.1)
+  set(copy ${PROJECT_BINARY_DIR}/lib/troupe/${library})
+  add_custom_command(OUTPUT ${copy} DEPENDS ${path_of_${library}} VERBATIM # toolchain.cmake has found it
+    COMMAND ${CMAKE_STRIP} --strip-unneeded -o ${copy} ${path_of_${library}}
+    COMMAND ${CMAKE_COMMAND} -DFILE=${copy} -P ${PROJECT_SOURCE_DIR}/cmake/package/remove_rpath.cmake)
+  list(APPEND runtime ${copy})
+endforeach()
+add_custom_target(gcc_runtime DEPENDS ${runtime})
+if(TROUPE_SANITIZE STREQUAL "") # a sanitizer's library stays with the compiler
+  foreach(program ${programs})
+    add_dependencies(${program} gcc_runtime)
+    set_target_properties(${program} PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/troupe" BUILD_WITH_INSTALL_RPATH ON)
+  endforeach()
+  install(FILES ${runtime} DESTINATION lib/troupe COMPONENT server)
+  install(FILES deploy/gcc-runtime.LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT server)
+endif()
+
 # deploy/package --optimize builds the server apart, because the client's library must link with any compiler.
 install(CODE "
   if(DEFINED ENV{TROUPE_OPTIMIZED_SERVER})
@@ -143,11 +167,12 @@ set(boost ${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR})
 troupe_package(client-dev NAME libtroupe-client-dev SECTION libdevel
   SUMMARY "C++ client for troupe, a replicated key-value store"
   DESCRIPTION
-"Headers and a static library, for CMake (find_package) and pkg-config."
+"Headers and a static library, for CMake (find_package) and pkg-config.
+Programs that use them need C++23 and GCC 16 or newer."
   DEPENDS "libcaf-dev, libboost${boost}-dev, libboost-serialization${boost}-dev, libssl-dev")
 
 # What deploy/package builds.
-add_custom_target(packaged DEPENDS trouped troupe troupe-recover troupe_client_package)
+add_custom_target(packaged DEPENDS ${programs} troupe_client_package)
 if(TARGET troupe-launcher)
   add_dependencies(packaged troupe-launcher)
 endif()

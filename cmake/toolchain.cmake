@@ -19,6 +19,17 @@ if(TROUPE_MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# GCC's runtime libraries are newer than the system's, and may be where the loader does not look.
+foreach(library libstdc++.so.6 libgcc_s.so.1 libasan.so)
+  find_file(path_of_${library} ${library} PATHS ${CMAKE_CXX_IMPLICIT_LINK_DIRECTORIES}
+            NO_CACHE NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
+  if(path_of_${library})
+    file(REAL_PATH ${path_of_${library}} path_of_${library})
+    cmake_path(GET path_of_${library} PARENT_PATH directory)
+    list(APPEND CMAKE_BUILD_RPATH ${directory})
+  endif()
+endforeach()
+
 # Nodes of both architectures form one cluster, so bytes and floating-point numbers must behave as on x86-64.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
   add_compile_options(-fsigned-char -ffp-contract=off)

@@ -183,12 +183,19 @@ def test_a_program_that_is_copied_out_says_that_it_needs_the_archive(archive, tm
     assert done.returncode == 126 and "works only inside the unpacked archive" in done.stderr
 
 
+def test_nothing_looks_for_libraries_outside_of_the_archive(archive):
+    for file in (archive / "lib").iterdir():
+        said = subprocess.check_output(["readelf", "--dynamic", file], text=True)
+        assert set(re.findall(r"\(R(?:UN)?PATH\).*\[(.*)\]", said)) <= {"$ORIGIN/../lib/troupe"}, file
+
+
 def test_each_bundled_package_has_its_licence_and_source(archive):
     listed = (archive / "licenses/SOURCES.txt").read_text().split("version:\n\n")[1]
     sources = {package: source for package, source, _ in map(str.split, listed.splitlines())}
     assert sources["libc6"] == "glibc" and sources["libcsv3"] == "libcsv"
     assert all((archive / "licenses" / f"{package}.txt").stat().st_size > 0 for package in sources)
     for path in ("licenses/common-licenses/LGPL-2.1", "share/troupe/all-MiniLM-L6-v2/LICENSE",
+                 "licenses/gcc-runtime.txt", "licenses/common-licenses/GPL-3",
                  "share/doc/troupe/console.LICENSE", "share/doc/troupe/word-lists.LICENSE",
                  "share/man/man1/troupe.1.gz",
                  "share/doc/troupe/docs/start/tutorial.md"):

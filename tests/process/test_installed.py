@@ -39,6 +39,12 @@ def test_the_programs_find_their_files_where_they_were_moved(installed, tmp_path
     assert "--new-dir" in run(installed / "bin" / "troupe", "recover", "--help"), "troupe-recover is found"
 
 
+@pytest.mark.parametrize("name", ["trouped", "troupe", "troupe-recover"])
+def test_the_programs_use_the_runtime_of_gcc_that_was_installed_with_them(installed, name):
+    found = re.findall(r"(?m)^\s*lib(?:stdc\+\+|gcc_s)\S* => (\S+)", run("ldd", installed / "bin" / name))
+    assert [os.path.dirname(os.path.normpath(path)) for path in found] == [str(installed / "lib/troupe")] * 2
+
+
 def test_a_node_that_is_started_as_the_image_starts_it_finds_by_meaning_with_minilm(installed, tmp_path):
     (command,) = re.findall(r"(?m)^CMD (.*)", (CHECKOUT / "deploy/Dockerfile").read_text())
     arguments = json.loads(command.replace("0.0.0.0", "127.0.0.1").replace("/var/lib/troupe", str(tmp_path)))

@@ -3,10 +3,10 @@
 import json
 import os
 import secrets
-import shutil
 import stat
 import subprocess
 import tempfile
+from pathlib import Path
 
 import pytest
 from lib.nemesis.network import Network
@@ -17,6 +17,7 @@ from support.cluster import http_request, program
 from support.deadline import wait_until
 from support.launcher import Process
 from support.ports import free_port
+from support.programs import copy_programs
 from test_client_port import add_client_ports
 from test_start_lines import wait_ready
 
@@ -171,13 +172,9 @@ def other_user():
         pytest.skip("needs root")
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o777)
+        copy_programs(Path(folder), "trouped", "troupe")  # the build may be in a directory that only root can enter
         yield lambda name, user=4711: ["setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups",
-                                       "env", "--chdir", folder, f"HOME={folder}", copy_of(name, folder)]
-
-
-def copy_of(name, folder):
-    """The build may be in a directory that only root can enter."""
-    return f"{folder}/{name}" if os.path.exists(f"{folder}/{name}") else shutil.copy(program(name), folder)
+                                       "env", "--chdir", folder, f"HOME={folder}", f"{folder}/bin/{name}"]
 
 
 def test_with_access_control_the_peer_port_asks_other_users_for_a_token(other_user, tmp_path):

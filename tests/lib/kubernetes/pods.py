@@ -7,14 +7,13 @@ Names are resolved by its /etc/hosts alone, which stands in for the cluster's DN
 import base64
 import http.client
 import os
-import shutil
 import signal
 import ssl
 from pathlib import Path
 
 from lib.nemesis.network import Network
 from support.launcher import Process
-from support.programs import program
+from support.programs import copy_programs
 
 from .checking import Json, expect
 from .control_plane import ApiServer
@@ -24,7 +23,7 @@ DOMAIN = "svc.cluster.local"
 ENTER = """root=$1 user=$2 group=$3; mount --bind "$4" "$5"; shift 5
 for path in /usr /dev; do mount --rbind $path "$root$path"; done
 mount -t proc proc "$root/proc"
-exec chroot --userspec="$user:$group" --groups="$group" "$root" env -i PATH=/image "$@"
+exec chroot --userspec="$user:$group" --groups="$group" "$root" env -i PATH=/image/bin "$@"
 """
 
 
@@ -52,8 +51,7 @@ class Pod:
             (self.root / name).mkdir(parents=True)
         for name in "bin", "lib", "lib64":
             (self.root / name).symlink_to(f"usr/{name}")
-        for name in "trouped", "troupe":
-            shutil.copy(program(name), self.root / "image")
+        copy_programs(self.root / "image", "trouped", "troupe")
         (self.root / "etc/nsswitch.conf").write_text("hosts: files\n")
         volumes = {volume["name"]: volume for volume in self.spec["volumes"]}
         for mount in self.container["volumeMounts"]:

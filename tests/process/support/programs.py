@@ -2,9 +2,13 @@
 
 import os
 import pathlib
+import shutil
 import subprocess
 
 CHECKOUT = pathlib.Path(__file__).resolve().parents[3]
+
+# What deploy/toolchain.sh is for the shell: the GCC, CMake and Node.js of deploy/install-dependencies come first.
+os.environ["PATH"] = f"{CHECKOUT / 'build/toolchain/bin'}:{os.environ.get('PATH', os.defpath)}"
 
 # The built-in model, which deploy/fetch-model puts there.
 MODEL_DIR = CHECKOUT / "build" / "model" / "all-MiniLM-L6-v2"
@@ -20,6 +24,14 @@ def program(name, folder="bin", build=None):
     if not path.exists():
         raise FileNotFoundError(f"{path} does not exist; build the target for_process_tests, or set TROUPE_BUILD_DIR")
     return str(path)
+
+
+def copy_programs(prefix, *names):
+    """Copies programs to prefix/bin, and GCC's runtime to where they look for it."""
+    shutil.copytree(build_folder() / "lib/troupe", prefix / "lib/troupe")
+    (prefix / "bin").mkdir()
+    for name in names:
+        shutil.copy(program(name), prefix / "bin")
 
 
 def build_missing(*files):

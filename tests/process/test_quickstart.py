@@ -165,6 +165,18 @@ def test_a_checkout_that_was_moved_is_configured_anew(checkout):
     assert calls == ["--preset quickstart --fresh", "--preset quickstart"]
 
 
+def test_a_build_with_another_compiler_is_configured_anew(checkout):
+    cache = checkout.folder / "build/quickstart/CMakeCache.txt"
+    cache.parent.mkdir(parents=True)
+    checkout.script("tools/cmake", '#!/bin/sh\necho "$*" >> cmake.calls\nexit 1\n')
+    checkout.script("tools/c++", "#!/bin/sh\n")
+    for compiler in ("/old/c++", checkout.tools / "c++"):
+        cache.write_text(f"CMAKE_HOME_DIRECTORY:INTERNAL={checkout.folder}\nCMAKE_CXX_COMPILER:FILEPATH={compiler}\n")
+        checkout.refused()
+    calls = (checkout.folder / "cmake.calls").read_text().splitlines()
+    assert calls == ["--preset quickstart --fresh", "--preset quickstart"]
+
+
 def test_a_compiler_without_memory_goes_on_alone(checkout):
     killed = 'echo "g++: fatal error: Killed signal terminated program cc1plus"; exit 1'
     checkout.script("tools/cmake", f'#!/bin/sh\necho "$*" >> cmake.calls\ncase "$*" in --build*) {killed} ;; esac\n')

@@ -12,6 +12,8 @@
 #
 # Prints both waits. Exit code 0: as described; 1: it behaves otherwise now; 2: cannot be tried here.
 set -euo pipefail
+# shellcheck source=deploy/toolchain.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../deploy/toolchain.sh"
 
 version=0.17.6-2.1+b1
 folder=$(mktemp -d)

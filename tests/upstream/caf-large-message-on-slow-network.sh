@@ -9,6 +9,8 @@
 # Sends 6 MB through a relay that passes on at most 6.5 MB/s, on the loopback device. Prints what became of it with two values of
 # the option. Exit code 0: as described; 1: it behaves otherwise now; 2: cannot be tried here.
 set -euo pipefail
+# shellcheck source=deploy/toolchain.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../deploy/toolchain.sh"
 
 version=0.17.6-2.1+b1
 folder=$(mktemp -d)

@@ -12,7 +12,7 @@ import traceback
 
 from support.cluster import CHECKOUT
 from support.deadline import wait_until
-from support.other_commit import run, short_name, sources_of
+from support.other_commit import run, short_name, sources_of, with_tools_of
 
 from . import archives, workflows
 from .containers import Image, Services
@@ -43,8 +43,18 @@ def make_packages(source, preset, revision, *more):
     shutil.rmtree(out, ignore_errors=True)
     print(f"making the packages of {source} with the preset {preset}", flush=True)
     # With a umask that would hide the files of the packages from the service.
-    run(["sh", "-c", 'umask 077 && exec "$@"', "sh", source / "deploy" / "package", "--preset", preset, "--revision", str(revision), "--out", out, *more], source)
+    run([*with_tools_of(source), "sh", "-c", 'umask 077 && exec "$@"', "sh", source / "deploy" / "package", "--preset", preset, "--revision", str(revision), "--out", out, *more], source)
     return packages_in(out)
+
+
+def arm64_if_possible():
+    """Without a cross compiler the step for arm64 fails, and the others still run."""
+    try:
+        run([CHECKOUT / "deploy" / "install-dependencies", "--arm64"], CHECKOUT)
+    except RuntimeError as error:
+        print(f"no archive for arm64: {error}", flush=True)
+        return []
+    return ["--arm64"]
 
 
 def packages_in(folder):
@@ -224,7 +234,7 @@ def main(arguments):
     except (ValueError, RuntimeError, FileNotFoundError) as error:
         print(f"tests/package: no packages of {options.earlier}: {error}")
         return 2
-    packages = packages_in(options.packages) if options.packages else make_packages(CHECKOUT, options.preset, 2, "--arm64")
+    packages = packages_in(options.packages) if options.packages else make_packages(CHECKOUT, options.preset, 2, *arm64_if_possible())
     passed = failed = 0
 
     def attempt(step, *arguments):

@@ -15,7 +15,7 @@ import signal
 import subprocess
 import tempfile
 
-CHECKOUT = pathlib.Path(__file__).resolve().parents[3]
+from .programs import CHECKOUT
 
 
 def releases():
@@ -55,6 +55,13 @@ def run(command, folder):
             raise RuntimeError(f"{' '.join(map(str, command))} failed with code {code} in {folder}:\n{last}")
 
 
+def with_tools_of(source):
+    """The words before a command that builds this checkout. Commits in C++20 are for Debian's own g++ and CMake, which
+    their deploy/install-dependencies installs."""
+    old = "set(CMAKE_CXX_STANDARD 20)" in (source / "CMakeLists.txt").read_text()
+    return ["env", f"PATH=/usr/bin:{os.environ['PATH']}"] if old else []
+
+
 def build_release(source):
     """Builds the server in build/release of a checkout; returns that folder."""
     run(["cmake", "--preset", "release"], source)
@@ -69,8 +76,8 @@ def build_optimised(source, targets=("trouped",)):
     """
     presets = json.loads((source / "CMakePresets.json").read_text())["configurePresets"]
     preset = "quickstart" if any(one["name"] == "quickstart" for one in presets) else "release"
-    run(["cmake", "--preset", preset, "-DTROUPE_TESTS=OFF"], source)
-    run(["cmake", "--build", "--preset", preset, "--target", *targets], source)
+    run([*with_tools_of(source), "cmake", "--preset", preset, "-DTROUPE_TESTS=OFF"], source)
+    run([*with_tools_of(source), "cmake", "--build", "--preset", preset, "--target", *targets], source)
     return source / "build" / preset
 
 

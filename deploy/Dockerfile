@@ -6,7 +6,9 @@
 #   docker run --name troupe --detach --publish 8000:8000 --volume troupe:/var/lib/troupe troupe
 #   docker exec troupe cat /var/lib/troupe/node/admin.token
 
-FROM debian:12 AS build
+# Debian 12 with micromamba, which fetches GCC, CMake and Node.js.
+FROM mambaorg/micromamba:2-debian12 AS build
+USER root
 COPY . /source
 RUN /source/deploy/package --out /packages
 

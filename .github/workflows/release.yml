@@ -17,7 +17,9 @@ jobs:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
-    container: debian:12
+    container:
+      image: mambaorg/micromamba:2-debian12
+      options: --user root
     timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
@@ -35,12 +37,15 @@ jobs:
 
   clients:
     runs-on: ubuntu-24.04
-    container: debian:12
+    container:
+      image: mambaorg/micromamba:2-debian12
+      options: --user root
     steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates flit npm
+      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates flit
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - run: deploy/install-toolchain node
       - run: deploy/package-clients dist
       - uses: actions/upload-artifact@v4
         with:

@@ -19,9 +19,9 @@ jobs:
       matrix:
         command: [tests/run --all, tests/compat, tests/arm64]
     container:
-      image: debian:12
+      image: mambaorg/micromamba:2-debian12 # Debian 12 with micromamba, which fetches GCC, CMake and Node.js
       # The tests make namespaces and mounts, and leave ended processes to process 1.
-      options: --privileged --init
+      options: --user root --privileged --init
     env:
       CCACHE_DIR: /var/cache/ccache
     steps:

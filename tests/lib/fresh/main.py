@@ -1,4 +1,4 @@
-"""tests/fresh: the commands of README.md work on a machine that has nothing but a minimal Debian 12."""
+"""tests/fresh: the commands of README.md work on a machine that has nothing but a minimal Debian 12 and micromamba."""
 
 import argparse
 import fcntl
@@ -31,12 +31,13 @@ def parse(arguments):
         prog="tests/fresh",
         description="Makes a minimal Debian 12 with debootstrap, clones HEAD into it, and runs the first commands of "
                     "README.md there: deploy/quickstart with its requests, then tests/run. Needs root, the ports of "
-                    "deploy/cluster.toml, and this machine's mirror of Debian and npm registry. "
+                    "deploy/cluster.toml, micromamba, and this machine's mirror of Debian and npm registry. "
                     "Exit codes: 0 fine, 1 a command failed, 2 cannot run here.",
         epilog=f"The system is in {ROOT.relative_to(CHECKOUT)}, and the clone in its {CLONE}. It is kept after a "
                "failure or an interruption, until the next run. It has no compiler, Python, curl or git at first, so "
-               "the test finds what the scripts use without installing it, and tries Debian's Node.js 18. It has its "
-               "own mounts and processes, which end with the test, but shares this machine's network, proxies and CAs.")
+               "the test finds what the scripts use without installing it, and they have to fetch GCC, CMake and "
+               "Node.js with this machine's micromamba. It has its own mounts and processes, which end with the test, "
+               "but shares this machine's network, proxies and CAs.")
     what = parser.add_mutually_exclusive_group()
     what.add_argument("--only", choices=PARTS, help="run only deploy/quickstart, or only tests/run")
     what.add_argument("--shell", metavar="COMMAND",
@@ -74,6 +75,7 @@ def make_system():
     commit = short_name("HEAD")
     print(f"== making a minimal Debian 12 in {ROOT}, with a clone of {commit}", flush=True)
     debian.bootstrap(ROOT)
+    shutil.copy(str(shutil.which("micromamba")), ROOT / "usr/bin")
     run(["git", "clone", "--no-hardlinks", "--no-checkout", CHECKOUT, CLONE_OUTSIDE], CHECKOUT)
     run(["git", "checkout", "--detach", commit], CLONE_OUTSIDE)
 
@@ -109,8 +111,8 @@ def run_parts(options):
 
 def main(arguments):
     options = parse(arguments)
-    if os.geteuid() != 0 or shutil.which("debootstrap") is None:
-        print("tests/fresh: needs root and debootstrap (apt install debootstrap)", file=sys.stderr)
+    if os.geteuid() != 0 or not all(map(shutil.which, ("debootstrap", "micromamba"))):
+        print("tests/fresh: needs root, micromamba and debootstrap (apt install debootstrap)", file=sys.stderr)
         return 2
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda number, _: sys.exit(128 + number))  # what runs in the system ends first

@@ -101,7 +101,8 @@ def bootstrap(root, included=(), codename=CODENAME):
 
 
 def download_variables():
-    """NAME=VALUE for apt and npm in such a system: this machine's proxies, npm registry and CAs."""
+    """NAME=VALUE for apt, npm and micromamba in such a system: this machine's proxies, npm registry and CAs."""
     found = {name: os.environ.get(name) for name in PROXY_VARIABLES}
     found |= {f"npm_config_{name.replace('-', '_')}": _npm_setting(name) for name in NPM_SETTINGS}
-    return [f"NODE_EXTRA_CA_CERTS={HOST_CAS}", *(f"{name}={value}" for name, value in found.items() if value)]
+    found |= dict.fromkeys(("NODE_EXTRA_CA_CERTS", "MAMBA_SSL_VERIFY"), HOST_CAS)
+    return [f"{name}={value}" for name, value in found.items() if value]

@@ -15,7 +15,7 @@ constexpr std::size_t entries_record_bytes = std::size_t{1} << 20;
 result<storage::state_record> state_record_in(std::string_view first_chunk, const std::string& path) {
   try {
     input_archive in{first_chunk};
-    storage::snapshot_record kind{};
+    auto kind = storage::snapshot_record::state;
     storage::state_record state;
     in >> kind >> state;
     return state;

@@ -19,8 +19,8 @@ result<score_boost> read_boost(std::string_view text) {
   score_boost boost;
   if (const auto sign = text.rfind('^'); sign != std::string_view::npos && !text.ends_with('"')) {
     const auto weight = ascii::trimmed(text.substr(sign + 1));
-    const auto* const end = weight.data() + weight.size();
-    const auto read = std::from_chars(weight.data(), end, boost.weight);
+    const auto* const end = std::to_address(weight.end());
+    const auto read = std::from_chars(std::to_address(weight.begin()), end, boost.weight);
     if (read.ec != std::errc{} || read.ptr != end ||
         !(boost.weight >= 1 / limits::boost_weight_max && boost.weight <= limits::boost_weight_max))
       return wrong(" needs a weight from 0.001 to 1000 after the ^: 2 doubles a score, and 0.5 halves it");

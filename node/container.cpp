@@ -54,7 +54,7 @@ int open_health_socket() {
   if (usual_store().empty()) return -1;
   const auto address = health_socket_address();
   const int listening = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (::bind(listening, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
+  if (listening >= 0 && ::bind(listening, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
       ::listen(listening, 16) == 0)
     return listening;
   spdlog::warn("troupe health --container cannot reach this node: {}", std::strerror(errno));

@@ -42,7 +42,7 @@ bool write_log_line(int descriptor, std::string_view text) {
 result<std::shared_ptr<log_writer>> log_writer::start(const std::string& file) {
   const auto opened = open_log_file(file);
   if (!opened) return opened.error();
-  const auto writer = std::make_shared<log_writer>();
+  auto writer = std::make_shared<log_writer>();
   writer->file_ = file;
   writer->descriptor_ = *opened;
   // Signals are for the main thread.

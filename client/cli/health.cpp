@@ -37,7 +37,7 @@ std::string problem_in_container(const cli_options& o) {
   const auto address = health_socket_address();
   pollfd node{::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0), POLLIN, 0};
   std::string said(256, '\0');
-  if (::connect(node.fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+  if (node.fd < 0 || ::connect(node.fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
     said = std::string{"no node of troupe's image serves in this container: "} + std::strerror(errno);
   } else {
     ::poll(&node, 1, static_cast<int>(std::min<std::int64_t>(o.client.timeout.count(), INT32_MAX)));

@@ -171,7 +171,7 @@ bool overwrite_check::compare(const query_result& page, std::size_t item, const 
   if (own == records_.end() || own->hashes.key != hashes.key) return false;
   const bool changes = own->hashes.content != hashes.content;
   const bool has_vector =
-      item < page.vectors.size() && page.vectors[item].from_client && page.vectors[item].vectors.size() > 0;
+      item < page.vectors.size() && page.vectors[item].from_client && !page.vectors[item].vectors.empty();
   if (changes && has_vector && first_vector_.empty())
     first_vector_ = to_string(place{own->line}) + " changes " + quoted_key(stored.key);
   if (replaces()) return true;

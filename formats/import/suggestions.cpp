@@ -8,6 +8,7 @@
 #include <absl/strings/match.h>
 
 #include <algorithm>
+#include <ranges>
 
 namespace troupe::importer {
 
@@ -71,9 +72,7 @@ void point_finder::add(const std::vector<json_member>& record) {
 }
 
 std::vector<choice> point_finder::suggestions(bool with_objects) const {
-  std::vector<std::string> names;
-  for (const auto& one : fields_)
-    names.push_back(one.first);
+  std::vector<std::string> names(std::from_range, fields_ | std::views::keys);
   std::vector<choice> found;
   for (const auto& [name, seen] : fields_) {
     if (!seen.fits || (seen.is_object && !with_objects)) continue;
@@ -172,10 +171,7 @@ void key_finder::add(const std::vector<json_member>& record) {
 }
 
 std::vector<std::string> key_finder::unique_fields() const {
-  std::vector<std::string> names;
-  for (const auto& one : fields_)
-    names.push_back(one.name);
-  return names;
+  return {std::from_range, fields_ | std::views::transform([](const auto& one) { return one.name; })};
 }
 
 } // namespace troupe::importer

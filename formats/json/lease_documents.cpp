@@ -36,6 +36,7 @@ std::string revoke_document(lease_id lease, const command_result& result) {
 
 std::string renew_document(const std::vector<lease_id>& asked, const query_result& result) {
   std::vector<lease_id> renewed;
+  renewed.reserve(result.leases.size());
   for (auto& lease : result.leases)
     renewed.push_back(lease.id);
   std::ranges::sort(renewed);

@@ -1,5 +1,6 @@
 #include "net/grpc/headers.hpp"
 
+#include "base/ascii.hpp"
 #include "net/secrets/secrets.hpp"
 
 #include <boost/url/encode.hpp>
@@ -7,8 +8,6 @@
 
 #include <algorithm>
 #include <charconv>
-
-#include <strings.h>
 
 namespace troupe::net {
 
@@ -24,7 +23,7 @@ bool is_grpc_type(std::string_view type) {
 /// With or without the scheme of HTTP. As there, what no node has drawn may be meant for a proxy.
 credentials credentials_in(std::string_view value) {
   constexpr std::string_view scheme = "Bearer ";
-  if (value.size() > scheme.size() && ::strncasecmp(value.data(), scheme.data(), scheme.size()) == 0)
+  if (value.size() > scheme.size() && ascii::equal_ignoring_case(value.substr(0, scheme.size()), scheme))
     value.remove_prefix(scheme.size());
   return credentials_of_header(value);
 }
@@ -35,7 +34,7 @@ std::optional<std::uint32_t> parse_grpc_timeout(std::string_view text) {
   if (text.size() < 2 || text.size() > 9) return std::nullopt;
   std::uint64_t number = 0;
   const auto* unit = &text.back();
-  if (std::from_chars(text.data(), unit, number).ptr != unit) return std::nullopt;
+  if (std::from_chars(&text.front(), unit, number).ptr != unit) return std::nullopt;
   std::uint64_t ms = 0;
   switch (*unit) {
   case 'H': ms = number * 3'600'000; break;

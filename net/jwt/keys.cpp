@@ -68,7 +68,7 @@ openssl_owned<EVP_PKEY> key_in_pem(std::string_view pem,
 
 std::string text_in(BIO* memory) {
   char* text = nullptr;
-  const auto size = ::BIO_ctrl(memory, BIO_CTRL_INFO, 0, &text);
+  const auto size = ::BIO_ctrl(memory, BIO_CTRL_INFO, 0, static_cast<void*>(&text));
   return {text, static_cast<std::size_t>(size)};
 }
 

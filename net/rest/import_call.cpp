@@ -92,8 +92,11 @@ parsed<void> read_import_parameter(const std::string& name, const std::string& v
       return problem(problems::bad_parameter,
                      "header_rows must be a number from 1 to " + std::to_string(importer::header_rows_max));
   }
-  if (name == "header_line" && (reading.header_line = parse_u64(value).value_or(0)) == 0)
-    return problem(problems::bad_parameter, "header_line must be a number from 1 on");
+  if (name == "header_line") {
+    reading.header_line = parse_u64(value).value_or(0);
+    if (reading.header_line == 0)
+      return problem(problems::bad_parameter, "header_line must be a number from 1 on");
+  }
   return {};
 }
 

@@ -142,7 +142,7 @@ void job_runner::admit(http_call&& call, std::uint64_t length, const http_exchan
     if (!share) return gateway_.turn_away(exchange, std::move(share).response());
     gateway_.admit(exchange, *std::move(share));
   });
-}
+} // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns its target
 
 void job_runner::launch(job_list& among, const std::shared_ptr<running_job>& job, work what,
                         const http_exchange& exchange) {
@@ -173,7 +173,7 @@ void job_runner::start(http_call&& call, const http_exchange& exchange) {
     };
     launch(imports_, job, run, exchange);
   });
-}
+} // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns its target
 
 void job_runner::drain() {
   is_draining_ = true;

@@ -115,8 +115,11 @@ std::uint64_t number_set::count() const {
 void number_set::compact() {
   if (is_list()) return;
   std::size_t members = 0;
-  for (const auto word : words_)
-    if (word != 0 && (members += bit_count(word)) > listed_max()) return;
+  for (const auto word : words_) {
+    if (word == 0) continue;
+    members += bit_count(word);
+    if (members > listed_max()) return;
+  }
   std::vector<number> listed;
   listed.reserve(members);
   each([&](number n) { listed.push_back(n); });

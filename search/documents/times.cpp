@@ -33,7 +33,7 @@ std::optional<std::int64_t> duration_of(std::string_view text) {
   if (text.empty() || !ascii::is_digit(text.front())) return std::nullopt;
   const auto unit = units.find(text.back());
   double count = 0;
-  const auto read = std::from_chars(text.data(), &text.back(), count, std::chars_format::fixed);
+  const auto read = std::from_chars(&text.front(), &text.back(), count, std::chars_format::fixed);
   if (unit == std::string_view::npos || read.ec != std::errc{} || read.ptr != &text.back() ||
       count * seconds[unit] > 10'000 * seconds.back())
     return std::nullopt;

@@ -16,6 +16,7 @@ std::vector<std::string> html_fields(const collection_settings& settings) {
 
 std::vector<std::string> searched_names(const collection_settings& settings) {
   std::vector<std::string> names;
+  names.reserve(settings.fields.size());
   for (const auto& field : settings.fields)
     names.push_back(read_weighted_field(field).name);
   std::ranges::sort(names);

@@ -194,6 +194,7 @@ void add_facets(std::span<const search_plan> plans, std::span<counted_slots> mat
 void count_together(std::span<const search_plan> plans, std::span<engine_hits> all, ranked_result& out) {
   const auto& request = plans.front().request;
   std::vector<counted_slots> matches;
+  matches.reserve(plans.size());
   for (std::size_t i = 0; i < plans.size(); ++i)
     matches.push_back({&plans[i].inverted(), &all[i].found.value()});
   if (!request.distinct.empty()) {

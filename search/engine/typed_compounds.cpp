@@ -213,6 +213,7 @@ void typed_query::split_compound(word& w) {
   splits.resize(std::min(splits.size(), splits_max));
   for (auto& one : splits) {
     std::vector<query_node> words;
+    words.reserve(one.terms.size() + 1);
     for (const auto& term : one.terms)
       words.push_back(leaf_at({}, node_type::word, term));
     if (!one.beginning.empty()) words.push_back(beginning_at({}, one.beginning));

@@ -204,6 +204,7 @@ query_node typed_query::node_of(const word& w) const {
 
 std::vector<query_node> typed_query::words() const {
   std::vector<query_node> out;
+  out.reserve(words_.size());
   for (const auto& w : words_)
     out.push_back(node_of(w));
   return out;

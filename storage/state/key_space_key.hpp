@@ -5,6 +5,7 @@
 
 #include <absl/types/compare.h>
 
+#include <bit>
 #include <cstdint>
 #include <cstring>
 #include <string_view>
@@ -18,7 +19,7 @@ class version;
 inline std::uint64_t key_word(const char* eight_bytes) {
   std::uint64_t word;
   std::memcpy(&word, eight_bytes, sizeof word);
-  return __builtin_bswap64(word);
+  return std::byteswap(word);
 }
 
 /// The layout of a key in 24 bytes. Short keys: the bytes, zeros, and the size in the last byte. Two short

@@ -50,7 +50,7 @@ public:
     storage::wal_options options;
     options.folder = "/data/wal";
     options.segment_bytes = 16 << 10;
-    log_ = std::move(storage::wal::open(disk_, options, nothing).value());
+    log_ = storage::wal::open(disk_, options, nothing).value();
     disk_.make_folder("/data/snapshots").value();
     const membership members{cluster, {{node_id{"n1"}, storage_id{3, 4}, "n1:7000", "n1:8000", true}}};
     commit(entry_kind::membership, blob{encode(members)});
@@ -120,7 +120,7 @@ private:
 
   snapshot_meta write_snapshot() {
     auto view = open_read_view(state, 0).value();
-    auto writer = std::move(storage::snapshot_writer::begin(disk_, "/data/snapshots", view.meta()).value());
+    auto writer = storage::snapshot_writer::begin(disk_, "/data/snapshots", view.meta()).value();
     while (!view.done())
       writer.append(view.next_chunk(100)).value();
     return writer.finish().value().meta;

@@ -16,7 +16,7 @@ std::string path_of(const archived& one) {
 }
 
 void write_records(const archive_access& to, const std::vector<std::string>& records) {
-  auto writer = std::move(object_writer::begin(to, sample, {}, {}).value());
+  auto writer = object_writer::begin(to, sample, {}, {}).value();
   for (const auto& one : records)
     writer.append(one).value();
   writer.finish().value();

@@ -126,7 +126,7 @@ TEST(s3_listings, a_listed_upload_outside_the_prefix_or_without_an_id_fails_the_
 }
 
 result<void> put(object_store& store, std::string_view bytes) {
-  const auto upload = std::move(store.begin_upload("x", 0).value());
+  const auto upload = store.begin_upload("x", 0).value();
   if (auto written = upload->write(bytes); !written) return written;
   return upload->finish();
 }

@@ -217,6 +217,7 @@ void expect_same_records(std::string (table_maker::*write)(const table&), int ta
   for (int i = 0; i < tables; ++i) {
     const auto made = maker.make_table();
     std::vector<std::string> expected;
+    expected.reserve(made.rows.size());
     for (std::size_t row = 0; row < made.rows.size(); ++row)
       expected.push_back((made.has_id ? made.rows[row][0].written : std::to_string(row + 1)) + " " +
                          table_maker::as_object(made, row, ""));

@@ -29,7 +29,7 @@ void* there(void* p) {
   return p;
 }
 
-// noinline, or g++ 12 reports malloc and delete as a mismatched pair.
+// noinline, or g++ reports malloc and delete as a mismatched pair.
 [[gnu::noinline]] void* allocate(std::size_t size) noexcept {
   return counted(std::malloc(size != 0 ? size : 1));
 }

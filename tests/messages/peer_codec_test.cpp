@@ -15,7 +15,7 @@ std::size_t largest_allocation = 0;
 
 } // namespace
 
-// Not inlined: otherwise g++ 12 warns about a mismatched pair of malloc and delete.
+// Not inlined: otherwise g++ warns about a mismatched pair of malloc and delete.
 [[gnu::noinline]] void* operator new(std::size_t size) {
   largest_allocation = std::max(largest_allocation, size);
   if (auto* p = std::malloc(size != 0 ? size : 1)) return p;

@@ -21,7 +21,7 @@ key_pair pair_of(EVP_PKEY* key) {
     BIO* memory = ::BIO_new(::BIO_s_mem());
     write(memory);
     char* text = nullptr;
-    const auto size = ::BIO_ctrl(memory, BIO_CTRL_INFO, 0, &text);
+    const auto size = ::BIO_ctrl(memory, BIO_CTRL_INFO, 0, static_cast<void*>(&text));
     std::string pem{text, static_cast<std::size_t>(size)};
     ::BIO_free(memory);
     return pem;

@@ -153,7 +153,7 @@ private:
 
   /// Keeps the line where the handler need not hold it.
   template <class Then>
-  void submit(const line& asked, decltype(request::body) body, Then then) {
+  void submit(const line& asked, decltype(request::body) body, const Then& then) {
     front_.submit({0, front_.timeout_ms(), std::move(body), asked.from}, {},
                   [alive = self(), kept = std::make_unique<line>(asked), then](answer_body& got) {
                     if (!alive->closed()) then(*kept, got);

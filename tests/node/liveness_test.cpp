@@ -28,6 +28,7 @@ TEST(liveness, a_blocked_thread_is_reported_and_a_busy_one_is_not) {
     look_for(alive, 2 * liveness::patience);
   EXPECT_TRUE(alive.problem().starts_with("stuck has made no progress")) << alive.problem();
   release.set_value();
+  blocked.wait();
 }
 
 TEST(liveness, a_hanging_disk_is_reported_after_the_timeout_until_it_recovers) {

@@ -57,7 +57,8 @@ inline result<void> verified(value_store& store) {
   for (std::uint64_t from = 0;;) {
     const auto next = store.verify(from, 1 << 20);
     if (!next) return next.error();
-    if ((from = *next) == 0) return {};
+    from = *next;
+    if (from == 0) return {};
   }
 }
 

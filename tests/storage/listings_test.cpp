@@ -104,6 +104,7 @@ TEST(listings, a_page_ends_when_its_work_is_spent) {
 
 std::vector<std::string> values_in(const query_result& page) {
   std::vector<std::string> values;
+  values.reserve(page.items.size());
   for (const auto& item : page.items)
     values.emplace_back(item.value.view());
   return values;

@@ -28,9 +28,9 @@ struct verified_snapshot : ::testing::Test {
       if (auto ok = verifier->verify_next(bytes_at_once); !ok) return ok.error();
     return calls;
   }
-  errc error_of(const std::string& content) {
+  std::optional<errc> error_of(const std::string& content) {
     const auto done = verify(content, 1'000);
-    return done ? errc{} : done.error().code;
+    return done ? std::nullopt : std::optional{done.error().code};
   }
 
   fault_file_system disk;

@@ -124,6 +124,7 @@ TEST_F(refusals, limits_count_the_keys_as_they_were_before_the_transaction) {
   EXPECT_EQ(of({delete_range_operation{"long/0", "long/1"}, leased("k", 7)}), outcome::lease_full);
   EXPECT_EQ(of({delete_operation{long_key(0)}, leased(long_key(0), 7)}), outcome::applied);
   std::vector<operation> nearly_all;
+  nearly_all.reserve(201);
   for (std::size_t n = 0; n < 200; ++n)
     nearly_all.emplace_back(delete_operation{long_key(n)});
   nearly_all.push_back(large_range);

@@ -105,13 +105,13 @@ public:
   template <class IsListed>
   void offer(Value value, std::uint32_t count, IsListed is_listed) {
     pacing_.spend(50);
-    const ranked_value one{-std::int64_t{count}, value};
+    ranked_value one{-std::int64_t{count}, std::move(value)};
     if ((heap_.size() == limit_ && (limit_ == 0 || !(one < heap_.front()))) || !is_listed()) return;
     if (heap_.size() == limit_) {
       std::ranges::pop_heap(heap_, std::less{});
       heap_.pop_back();
     }
-    heap_.push_back(one);
+    heap_.push_back(std::move(one));
     std::ranges::push_heap(heap_, std::less{});
   }
   template <class Show>
@@ -157,8 +157,10 @@ void keep_most_frequent(std::vector<facet_value>& values, std::size_t limit) {
     return b.tag == facet_value::type::string && (a.tag != b.tag || a.value < b.value);
   });
   std::size_t kept = 0;
-  for (std::size_t bytes = 0; kept < std::min(limit, values.size()); ++kept)
-    if ((bytes += values[kept].value.size()) > limits::search_answer_bytes_max) break;
+  for (std::size_t bytes = 0; kept < std::min(limit, values.size()); ++kept) {
+    bytes += values[kept].value.size();
+    if (bytes > limits::search_answer_bytes_max) break;
+  }
   values.resize(kept);
 }
 

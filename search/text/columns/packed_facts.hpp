@@ -9,6 +9,7 @@
 #include "search/text/slot_table.hpp"
 
 #include <array>
+#include <bit>
 
 namespace troupe::search {
 
@@ -54,7 +55,7 @@ private:
   /// Reverses the bytes of a `number`, and returns the bits of other types unchanged. Round doubles end with
   /// zero bytes, so reversed they are short varints. The function is its own inverse.
   static std::uint64_t turned(type tag, std::uint64_t bits) {
-    return tag == type::number ? __builtin_bswap64(bits) : bits;
+    return tag == type::number ? std::byteswap(bits) : bits;
   }
 
   byte_run bytes_;

@@ -190,6 +190,7 @@ slot_set filter_plan::matches(const step& one, const slot_set* among) const {
 
 slot_set filter_plan::matches_of_all(const step& all, const slot_set* among) const {
   std::vector<const step*> order;
+  order.reserve(all.children.size());
   for (const auto& child : all.children)
     order.push_back(&child);
   // Without an ordered index, all conditions have about the same estimate, and an equality is the better

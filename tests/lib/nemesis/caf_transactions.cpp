@@ -98,7 +98,7 @@ void take_items(checkers::operation& op, const range_result& range) {
   op.shape.more = range.more;
   for (const auto& item : range.items) {
     auto& read = op.reads.emplace_back(read_of(item));
-    read.anything = op.shape.keys_only && item.value.size() == 0;
+    read.anything = op.shape.keys_only && item.value.empty();
   }
 }
 

@@ -105,7 +105,6 @@ set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_COMPONENTS_GROUPING IGNORE)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
-set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(TROUPE_PACKAGE_REVISION 1 CACHE STRING "Number behind the version of the Debian packages, for several builds of one version")
 set(CPACK_DEBIAN_PACKAGE_RELEASE ${TROUPE_PACKAGE_REVISION})
 string(TIMESTAMP TROUPE_PACKAGE_DATE "%a, %d %b %Y %H:%M:%S +0000" UTC) # of the commit, if SOURCE_DATE_EPOCH is set
@@ -137,7 +136,11 @@ macro(troupe_package component)
     COMPONENT ${component} EXCLUDE_FROM_ALL)
 endmacro()
 
-set(control ${PROJECT_SOURCE_DIR}/deploy/debian/troupe)
+# The control files get their permissions here: CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION makes `triggers` executable.
+set(readable OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
+file(COPY deploy/debian/troupe deploy/debian/python3-troupe DESTINATION control FILE_PERMISSIONS ${readable}
+  REGEX "/(pre|post)(inst|rm)$" PERMISSIONS ${readable} OWNER_EXECUTE GROUP_EXECUTE WORLD_EXECUTE)
+set(control ${PROJECT_BINARY_DIR}/control/troupe)
 troupe_package(server NAME troupe SECTION database
   SUMMARY "replicated key-value store with search"
   DESCRIPTION
@@ -148,14 +151,14 @@ acknowledged write.
 
 The package starts a single node for clients on this machine."
   DEPENDS adduser RECOMMENDS "ca-certificates, openssl" SUGGESTS "troupe-model-minilm, logrotate"
-  CONTROL ${control}/conffiles ${control}/postinst ${control}/prerm ${control}/postrm)
+  CONTROL ${control}/conffiles ${control}/triggers ${control}/postinst ${control}/prerm ${control}/postrm)
 troupe_package(model-minilm NAME troupe-model-minilm SECTION database ARCHITECTURE_ALL
   SUMMARY "English model all-MiniLM-L6-v2 for semantic search in troupe"
   DESCRIPTION
 "With this embedding model troupe finds English values by their meaning. The
 setting provider = 'builtin' in the table [embedding] selects it."
   SUGGESTS troupe)
-set(control ${PROJECT_SOURCE_DIR}/deploy/debian/python3-troupe)
+set(control ${PROJECT_BINARY_DIR}/control/python3-troupe)
 troupe_package(python NAME python3-troupe SECTION python ARCHITECTURE_ALL
   SUMMARY "Python client for troupe, a replicated key-value store"
   DESCRIPTION

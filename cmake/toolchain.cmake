@@ -38,7 +38,7 @@ endif()
 if(NOT TROUPE_SANITIZE STREQUAL "")
   add_compile_options(-fsanitize=${TROUPE_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${TROUPE_SANITIZE})
-  add_compile_definitions(TROUPE_SANITIZED)
+  add_compile_definitions(TROUPE_SANITIZED $<$<BOOL:${TROUPE_PURE_ONLY}>:_GLIBCXX_ASSERTIONS>)
 endif()
 
 # libFuzzer needs coverage instrumentation in every file; only fuzz targets are linked with its main().

@@ -8,6 +8,7 @@ list(TRANSFORM parts REPLACE "(.+)" "$<TARGET_OBJECTS:troupe_\\1>" OUTPUT_VARIAB
 add_library(troupe_client_package STATIC ${objects})
 set_target_properties(troupe_client_package PROPERTIES OUTPUT_NAME troupe EXPORT_NAME client LINKER_LANGUAGE CXX)
 target_compile_features(troupe_client_package INTERFACE cxx_std_23)
+target_compile_definitions(troupe_client_package INTERFACE ${TROUPE_UNOPTIMISED_CAF}) # see dependencies.cmake
 target_link_libraries(troupe_client_package
   INTERFACE CAF::io Boost::headers Boost::serialization OpenSSL::SSL)
 

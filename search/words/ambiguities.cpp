@@ -2,6 +2,7 @@
 
 #include "command/facet_text.hpp"
 #include "search/words/query_leaf.hpp"
+#include "search/words/query_scanner.hpp"
 
 #include <absl/strings/str_split.h>
 
@@ -62,6 +63,12 @@ std::string as_list(const query_node& read) {
                      read.op == query_node::comparison::equal ? " IN " : " NOT IN ");
 }
 
+/// Returns whether the text begins as `-price<5` does. Base64, which ends in `=`, does not.
+bool begins_comparison(query_scanner in) {
+  if (!in.take("-")) in.take("!");
+  return in.name() && !in.comparison().empty() && !in.at_boundary();
+}
+
 } // namespace
 
 std::optional<query_problem> stray_word(std::span<const lexeme> all, std::size_t at, bool has_field) {
@@ -94,6 +101,9 @@ std::optional<query_problem> ambiguous_value(const query_node& read, const lexem
     return problem("This number has too many digits to be compared exactly. Write " +
                    scientific(read.number.nearest) + " for all numbers that are rounded to it");
   if (read.tag != query_node::type::keyword || read.quoted) return std::nullopt;
+  if (query_scanner in{read.written, 0}; in.skip_space() && begins_comparison(in))
+    return problem(sign.text + " has no value, since another comparison follows. Write " +
+                   filter_text(read.field, {""}, sign.text) + " for an empty string");
   if (text.find('*') != text.npos || text.ends_with("~1") || text.ends_with("~2"))
     return problem("A comparison has no patterns. Write name:begin* or name:word~1 for words in a field, "
                    "has:name for any value");

@@ -94,9 +94,10 @@ leaf relative_time_leaf(query_node node, const lexeme& value, std::optional<std:
     return problem("Write a time as now, now-7d or now+1h. The units are s, m, h, d, w and y, up to 10000y.",
                    value.begin, value.end);
   if (!now_ms)
-    return problem("A watch cannot compare with now, because time passes without a change; give a time such "
-                   "as 2024-06-01T12:00:00Z.",
-                   value.begin, value.end);
+    return problem(
+        "A watch or a token cannot compare with now, because time passes without a change; give a time such "
+        "as 2024-06-01T12:00:00Z.",
+        value.begin, value.end);
   node.tag = type::time;
   node.number =
       (static_cast<double>(*now_ms) + static_cast<double>(shift.starts_with('-') ? -*duration : *duration)) *

@@ -347,6 +347,12 @@ bool has_empty_element(json_cursor& in, int depth_left = 2) {
   return has_empty;
 }
 
+/// An empty variable leaves a space after the sign, and the next operator or condition becomes the value.
+bool may_lack_its_value(const query_node& n) {
+  return n.tag == query_node::type::keyword && query_scanner{n.written, 0}.skip_space() &&
+         (is_connective(n.text) || n.text.find_first_of(":&|") != std::string::npos);
+}
+
 std::variant<query_node, query_problem> parse_whole(std::string_view text, analyzer& words,
                                                     std::optional<std::int64_t> now_ms) {
   if (json_cursor in{text}; is_json_filter(text) && has_empty_element(in))
@@ -392,8 +398,11 @@ std::variant<query_node, query_problem> parse_token_filter(std::string_view text
         "It may only compare whole values, as in team=sales or team=\"inside sales\", and not "
         "look for words.",
         found->begin, found->end};
+  if (const auto* found = find_node(*tree, may_lack_its_value))
+    return query_problem{"This comparison seems to have no value. Put its value into quotation marks.",
+                         found->begin, found->end};
   if (!has_condition(*tree))
-    return query_problem{"It has no condition; * stands for all values.", 0,
+    return query_problem{"It has no condition; \"*\", without spaces, stands for all values.", 0,
                          static_cast<std::uint32_t>(text.size())};
   return read;
 }

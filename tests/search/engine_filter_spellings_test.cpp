@@ -262,6 +262,7 @@ TEST_F(filter_spellings, a_stray_word_or_an_ambiguous_value_is_refused_with_the_
                    {"-run: AND price=5", "lacks a value"},
                    {R"(["price=5", "new"])", "new=true"},
                    {"colour=red,blue", "colour IN [red, blue]"},
+                   {"colour!= price<5", R"(colour!="")"},
                    {"colour!=red;blue", "colour NOT IN [red, blue]"},
                    {"colour!=[red]", "colour NOT IN [red]"},
                    {"price!=5|20", "price NOT IN [5, 20]"},

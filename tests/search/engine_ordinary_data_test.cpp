@@ -123,7 +123,7 @@ TEST(relative_times, malformed_relative_times_are_refused_and_now_stays_usable_a
   for (const auto* filter : {"now>\"2024-01-01\"", "now>now-7d"})
     EXPECT_THAT(keys_of(s.answer(filtering(filter))), ElementsAre("c/1")) << filter;
   value_filter watch{{}};
-  EXPECT_THAT(watch.parse("a>now-7d").error().detail, HasSubstr("A watch cannot"));
+  EXPECT_THAT(watch.parse("a>now-7d").error().detail, HasSubstr("cannot compare with now"));
   EXPECT_TRUE(watch.parse("a=now"));
 }
 

@@ -187,7 +187,8 @@ TEST_F(engine_readable, the_filter_of_a_token_may_only_compare_and_otherwise_hid
   auto r = text_ask_of("*");
   r.token_filter = "has:x";
   EXPECT_GT(mixed.search(r).total, 0U);
-  for (const auto* filter : {"x:house", "-x:house", "has:x OR \"sun\"", "-at>now", "-x=", "(*)", " ", "[]"}) {
+  for (const auto* filter : {"x:house", "-x:house", "has:x OR \"sun\"", "-at>now", "-x=", "x!= y=1",
+                             "x= OR y=1", "-x= has:y", "(*)", " ", "[]"}) {
     r.token_filter = filter;
     EXPECT_EQ(mixed.search(r).total, 0U) << filter;
   }

@@ -111,8 +111,7 @@ void start_when_reached(watch_hub_pointer self, index_t index) {
 
 void start_later(watch_hub_pointer self, index_t index, routed_watch&& w) {
   auto& s = self->state;
-  if (s.table->size() + s.starting.size() >= s.options.limits.watches_max)
-    return s.answers.refuse(w.sink, w.id, overloaded());
+  if (s.starting.size() >= s.options.limits.watches_max) return s.answers.refuse(w.sink, w.id, overloaded());
   if (!s.starting.contains(index)) start_when_reached(self, index);
   s.starting.emplace(index, std::move(w));
 }

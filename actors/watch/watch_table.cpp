@@ -160,6 +160,21 @@ bool watch_table::make_room_for(party_id party, std::size_t bytes) {
   return true;
 }
 
+/// Answers watches of the party that has the most, if it has more than this one would. It takes many at once,
+/// because it has to look at all watches.
+bool watch_table::displace_for(party_id party) {
+  const auto greediest = counts_.greediest();
+  auto wanted = std::min((counts_.of(greediest) - counts_.of(party)) / 2, limits_.watches_max / 16 + 1);
+  if (wanted == 0) return false;
+  remove_if([&](const watch_selection&, const waiting_watch& watch) {
+    if (watch.party != greediest || wanted == 0) return false;
+    --wanted;
+    answer_(watch, no_events(watch.from - 1));
+    return true;
+  });
+  return size() < limits_.watches_max;
+}
+
 /// Fails if a filter is wrong.
 result<watch_group*> watch_table::make_group(watch_selection what, party_id party) {
   watch_group made;
@@ -185,14 +200,14 @@ result<watch_group*> watch_table::make_group(watch_selection what, party_id part
 }
 
 bool watch_table::add(const routed_watch& w, party_id party) {
-  if (size_ >= limits_.watches_max) return false;
+  if (size() >= limits_.watches_max && !displace_for(party)) return false;
   auto& r = w.request;
   watch_selection what{r.start, r.end, r.filter, r.values, r.previous, std::string{w.caller.filter()}};
   const auto known = groups_.find(what);
   if (known == groups_.end() && !make_room_for(party, bytes_of(what))) return false;
   // The first revision is 1.
-  waiting_watch watch{w.sink,          w.id, std::max(*r.from, revision_t{1}), w.due, r.wait, w.caller,
-                      w.without_leader};
+  waiting_watch watch{w.sink,           w.id, std::max(*r.from, revision_t{1}), w.due, r.wait, w.caller,
+                      w.without_leader, party};
   const auto refuse = [&](const error& why) {
     answer_(watch, {watch_outcome::bad_filter, {}, {}, "invalid filter: " + why.detail});
     return true;
@@ -205,7 +220,7 @@ bool watch_table::add(const routed_watch& w, party_id party) {
       known == groups_.end() ? make_group(std::move(what), party) : result<watch_group*>{&known->second};
   if (!group) return refuse(group.error());
   if (auto& filter = (*group)->filter) filters_.want_from(*filter, watch.from);
-  ++size_;
+  counts_.add(party);
   ++(*group)->watches;
   place(**group, std::move(watch));
   return true;
@@ -237,7 +252,7 @@ void watch_table::catch_up() {
 }
 
 void watch_table::answer(watch_group& group, const waiting_watch& watch, watch_result result) {
-  --size_;
+  counts_.remove(watch.party);
   --group.watches;
   group.used_ms = watched_ms_ = now_ms_;
   look_soon(group);
@@ -385,7 +400,7 @@ void watch_table::past_events(revision_t after, const key_ranges& keys, const st
 void watch_table::remove_if(const std::function<bool(const watch_selection&, const waiting_watch&)>& ends) {
   const auto removes = [&](watch_group& group, const waiting_watch& watch) {
     if (!ends(*group.what, watch)) return false;
-    --size_;
+    counts_.remove(watch.party);
     --group.watches;
     look_soon(group);
     return true;
@@ -407,7 +422,7 @@ void watch_table::time_passed(std::int64_t now_ms) {
   while (!agenda_.empty() && agenda_.begin()->first <= now_ms)
     look_at(*agenda_.begin()->second);
   if (list_keys_ && list_keys_->passed(now_ms)) list_watched_keys();
-  if (size_ > 0) watched_ms_ = now_ms_;
+  if (size() > 0) watched_ms_ = now_ms_;
   if (now_ms_ - watched_ms_ <= limits_.idle_ms) return;
   position_.reset();
   filters_.forget_events();

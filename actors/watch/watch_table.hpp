@@ -5,6 +5,7 @@
 
 #include "actors/messages/watch_hub_messages.hpp"
 #include "actors/watch/group_filters.hpp"
+#include "actors/watch/watch_counts.hpp"
 #include "actors/watch/watch_groups.hpp"
 #include "base/fair_shares.hpp"
 #include "storage/state/change.hpp"
@@ -20,7 +21,7 @@
 namespace troupe {
 
 struct watch_limits {
-  /// More than the front end has open, which shares its watches fairly.
+  /// Long polls whose callers have left count too. The party with the most loses some first.
   std::size_t watches_max = 131'072;
   /// Events that are kept for watchers between two requests, with their values.
   std::size_t recent_bytes_max = 64u << 20;
@@ -48,6 +49,7 @@ struct waiting_watch {
   bool wait = true;
   principal caller = {};
   bool without_leader = false; ///< as in local_options
+  party_id party = {};
 };
 
 /// Watches that want to see the same.
@@ -85,7 +87,7 @@ public:
   /// Answers the watch at once or later. False: a limit is reached, and it will not. Precondition: its `from`
   /// is known.
   [[nodiscard]] bool add(const routed_watch& w, party_id party = {});
-  std::size_t size() const { return size_; }
+  std::size_t size() const { return counts_.total(); }
   /// How many values it has analysed for filters.
   std::uint64_t analysed() const { return filters_.analysed(); }
 
@@ -127,6 +129,7 @@ private:
   };
 
   bool make_room_for(party_id party, std::size_t bytes);
+  bool displace_for(party_id party);
   result<watch_group*> make_group(watch_selection what, party_id party);
   void place(watch_group& group, waiting_watch watch);
   void answer(watch_group& group, const waiting_watch& watch, watch_result result);
@@ -156,9 +159,9 @@ private:
   std::deque<late_watch> late_;       ///< need events that are not in recent_
   std::deque<late_watch> behind_;     ///< have not read all of recent_ yet
   fair_shares<watch_group*> group_bytes_;
+  watch_counts counts_;
   std::size_t step_copies_ = 0; ///< bytes, since events were last given or catch_up() was called
   std::size_t page_copies_ = 0; ///< bytes, since all pages were last dropped
-  std::size_t size_ = 0;        ///< of all watches
 
   std::optional<revision_t> position_; ///< all events up to here were looked at
   revision_t recent_after_;            ///< recent_ has all wanted events after this revision, up to position_

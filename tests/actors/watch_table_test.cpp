@@ -227,6 +227,24 @@ TEST(watch_table, the_party_with_the_most_groups_makes_room_for_another) {
   EXPECT_EQ(keys_in(s.answer(1)), names{"d"});
 }
 
+TEST(watch_table, the_party_with_the_most_watches_makes_room_for_another) {
+  watched_state s{{.watches_max = 4}};
+  for (std::uint64_t id = 1; id <= 4; ++id)
+    s.ask(id, key_watch("a", 1));
+  s.settle();
+  const auto add = [&](std::uint64_t id, party_id party) {
+    return s.table.add({{}, id, key_watch("b", 1), {s.now_ms, 1'000}}, party);
+  };
+  EXPECT_FALSE(add(5, {}));
+  EXPECT_TRUE(add(6, party_id{7}));
+  EXPECT_TRUE(add(7, party_id{7}));
+  EXPECT_FALSE(add(8, party_id{7})) << "both have as many now";
+  EXPECT_EQ(s.answers.size(), 2U);
+  s.d.apply(putting("b", "v"));
+  s.settle();
+  EXPECT_EQ(keys_in(s.answer(6)), names{"b"});
+}
+
 TEST(watch_table, a_token_sees_the_values_that_fail_its_filter_as_absent) {
   watched_state s;
   for (const auto* value : {R"({"team":1})", R"({"team":2,"n":1})", R"({"team":2,"n":2})",

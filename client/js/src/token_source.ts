@@ -16,6 +16,8 @@ const KEPT = 10_000;
 
 /** Reading a token file leaves a line end, and perhaps a byte order mark. */
 export function checkedToken(token: string | undefined): string | undefined {
+  if (typeof (token ?? "") !== "string")
+    throw new InvalidRequest("a token must be a string, or a function that supplies one; await a promise first");
   const bare = token?.trim();
   if (bare && !/^[\x20-\x7e]+$/.test(bare)) throw new InvalidRequest("a token must be one line of ASCII");
   return bare === "" ? undefined : bare;

@@ -185,8 +185,13 @@ describe("a signed token with a filter", LIMIT, () => {
   it("confines the facets that the adapter for InstantSearch finds by itself", async () => {
     await fill();
     await admin.set("t/1", { own: false, secret: 1 });
-    const searchClient = createSearchClient(cluster.connect({ token: tokenOf }));
-    const { results } = await searchClient.search([{ indexName: "t", params: { query: "lamp", facets: ["*"] } }]);
-    assert.deepEqual(results[0].facets, { name: { lamp: 5 }, own: { true: 5 }, brand: { Moss: 5 } });
+    const db = cluster.connect({ token: admin.token });
+    const searchClient = createSearchClient(db);
+    const facets = async () =>
+      (await searchClient.search([{ indexName: "t", params: { query: "lamp", facets: ["*"] } }])).results[0].facets;
+    await admin.set("t/11", { own: false, secret: 1 });
+    assert.ok("secret" in (await facets()));
+    db.token = tokenOf;
+    assert.deepEqual(await facets(), { name: { lamp: 5 }, own: { true: 5 }, brand: { Moss: 5 } });
   });
 });

@@ -128,6 +128,8 @@ class SearchResult:
 
 def quoted(text: str) -> str:
     """The text in quotation marks, as the query language and filters take it: ``f"author={quoted(name)}"``."""
+    if not isinstance(text, str):
+        raise TypeError(f"quoted() takes a str, not {type(text).__name__}; a number needs no quotation marks")
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 

@@ -21,12 +21,14 @@ function searchWithoutPoints(error: unknown): number | undefined {
 
 const facetsOf = ({ params }: Asked) => [params.facets ?? [], params.facetName ?? []].flat();
 
+export type Searcher = Pick<Client, "searchMany"> & { readonly token?: string | undefined };
+
 export class Adapter {
-  /** By index: what "*" stands for. */
-  private readonly sampled = new Map<string, string[]>();
+  /** By index: what "*" stands for. Another token may see other fields. */
+  private readonly sampled = new Map<string, { token: string | undefined; fields: string[] }>();
 
   constructor(
-    private readonly db: Pick<Client, "searchMany">,
+    private readonly db: Searcher,
     private readonly options: AdapterOptions,
     private readonly freshness: Freshness,
     private readonly warn: Warn,
@@ -52,11 +54,12 @@ export class Adapter {
     if (facets) return facets.map((facet) => (typeof facet === "string" ? facet : facet.field));
     if (asked.forFacet || !facetsOf(asked).includes("*")) return undefined;
     const known = this.sampled.get(asked.indexName);
-    if (known) return known;
+    if (known && known.token === this.db.token) return known.fields;
     const search = { q: "*", collection, prefix, filter, limit: SAMPLE_SIZE, highlights: false };
-    const found = facetsIn((await this.db.searchMany([search], this.freshness))[0]?.hits ?? []);
-    if (found.length > 0) this.sampled.set(asked.indexName, found);
-    return found;
+    const { token } = this.db; // Before the search, since somebody else may sign in meanwhile.
+    const fields = facetsIn((await this.db.searchMany([search], this.freshness))[0]?.hits ?? []);
+    if (fields.length > 0 && token === this.db.token) this.sampled.set(asked.indexName, { token, fields });
+    return fields;
   }
 
   private withAllFacets(asked: Asked, all: readonly string[]): Asked {

@@ -148,10 +148,12 @@ protected:
     for (int n = 0; n < searches; ++n) {
       const auto asked = n == 0 ? all_values : request();
       const auto* readable = n % 4 == 3 ? &some : nullptr;
-      const auto expected = search_in(rebuilt, asked, readable);
+      auto expected = search_in(rebuilt, asked, readable);
       ASSERT_EQ(expected.code, search_outcome::ok) << expected.detail;
-      ASSERT_TRUE(search_in(*live, asked, readable, &space) == expected)
-          << asked.query << " | " << asked.filter;
+      auto got = search_in(*live, asked, readable, &space);
+      // A plan depends on earlier searches, and on the deleted values that an index still has.
+      got.plan = expected.plan = {};
+      ASSERT_TRUE(got == expected) << asked.query << " | " << asked.filter;
       found += expected.total;
     }
     EXPECT_GT(found, 0u);

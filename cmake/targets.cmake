@@ -13,6 +13,8 @@ endif()
 target_compile_options(troupe_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -fpch-preprocess>)
 # A unity build includes the source files, so g++ takes what they define for the content of headers.
 target_compile_options(troupe_warnings INTERFACE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<BOOL:${CMAKE_UNITY_BUILD}>>:-Wno-subobject-linkage>)
+# clang does not notice that a generic lambda uses `this` to call a member.
+target_compile_options(troupe_warnings INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-lambda-capture>)
 # Debian 12's Abseil includes <ciso646>, which has a #warning.
 target_compile_options(troupe_warnings INTERFACE -Wno-cpp)
 

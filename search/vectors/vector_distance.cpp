@@ -27,11 +27,7 @@ template <class Doubles, class Floats>
                                                std::size_t at) {
   std::memcpy(&into, from.numbers + at, sizeof into);
   if (!is_scaled) return;
-  Doubles wide{};
-#pragma GCC unroll 8
-  for (std::size_t lane = 0; lane < sizeof into / sizeof(float); ++lane)
-    wide[lane] = into[lane]; // g++ 12 splits __builtin_convertvector into halves
-  into = __builtin_convertvector(wide * from.factor, Floats);
+  into = __builtin_convertvector(__builtin_convertvector(into, Doubles) * from.factor, Floats);
 }
 
 /// Inlined, and thereby compiled, into the function of each level.
@@ -70,7 +66,7 @@ float distance_portable(scaled_floats a, scaled_floats b, std::size_t size) {
 
 #if defined(__aarch64__)
 
-// Every such processor has NEON, so it is the portable level. g++ 12 does not vectorise the plain loop here.
+// Every such processor has NEON, so it is the portable level.
 
 int16x8_t eight_codes_at(const std::int8_t* from) {
   return vmovl_s8(vld1_s8(from));

@@ -3,6 +3,7 @@
 #include "base/utf8.hpp"
 #include "client/cli/commands.hpp"
 #include "client/cli/json.hpp"
+#include "net/jwt/tokens.hpp"
 
 #include <unistd.h>
 
@@ -83,8 +84,9 @@ void warn(const cli_options& o, const std::vector<std::string>& warnings) {
 }
 
 exit_code say(const cli_options& o, const failure& why) {
-  const auto* advice = why.kind != failure_kind::unauthenticated
-                           ? ""
+  const auto* advice = why.kind != failure_kind::unauthenticated ? ""
+                       : net::looks_signed(o.client.token)
+                           ? "; a signed token works only over HTTP"
                            : "; log in at the same --endpoints with troupe login --user NAME and a password, "
                              "or give a token to troupe login or in TROUPE_TOKEN";
   report(o, to_string(why.kind), why.detail + advice);

@@ -89,6 +89,8 @@ exit_code run_key_list(const cli_options& o, const signing_arguments&) {
 }
 
 exit_code run_key_sign(const cli_options& o, const signing_arguments& a) {
+  if (std::chrono::milliseconds{a.ttl_ms} > std::chrono::hours{24})
+    return refuse_signing(o, "--ttl may be at most 24 hours");
   const auto pem = text_of_key_file(a.file);
   if (!pem) return refuse_signing(o, pem.error().detail);
   const auto now_ms = net::unix_now_ms();

@@ -130,7 +130,10 @@ result<signing_key> read_public_key(std::string_view pem) {
         "this is a private key, which must stay with the signer; `openssl pkey -in FILE -pubout` "
         "prints its public key");
   const auto key = key_in_pem(pem, ::PEM_read_bio_PUBKEY);
-  if (!key) return unfit_key("this is no public key in PEM, whose first line is -----BEGIN PUBLIC KEY-----");
+  if (!key)
+    return unfit_key(
+        "this is no public key in PEM, which begins with -----BEGIN PUBLIC KEY----- and has real line breaks "
+        "and no indentation; `openssl pkey -in PRIVATE_KEY -pubout` prints one");
   if (pem.find("-----BEGIN") != pem.rfind("-----BEGIN"))
     return unfit_key("this is more than one key; add each with an id of its own");
   const auto algorithm = algorithm_for(key.get());

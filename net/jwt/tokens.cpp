@@ -140,7 +140,8 @@ private:
 
   void read_payload(const boost::json::object& payload, const token_filter_check& check) {
     claims.user = text_in(payload, "iss", "a string that names the user");
-    if (payload.contains("sub")) claims.subject = text_in(payload, "sub", "if it has one, as a string");
+    if (payload.contains("sub"))
+      claims.subject = text_in(payload, "sub", "if it has one, as a string that is not empty");
     claims.expires_ms = milliseconds_in(payload.if_contains("exp"), "exp");
     if (const auto* since = payload.if_contains("nbf")) claims.not_before_ms = milliseconds_in(since, "nbf");
     read_prefixes(payload.if_contains("read"));

@@ -31,7 +31,8 @@ public:
 
   // Commands.
   bool may(const transaction& t) {
-    if (rights_.is_filtered()) return lacks("has a filter, and so may not run transactions");
+    if (rights_.is_filtered())
+      return t.only_reads() ? lacks("has a filter, and so may not run transactions") : writes_some();
     const auto is_denied = [this](const auto& part) { return !this->may(part.footprint()); };
     if (any_part(t, is_denied)) return false;
     const bool may_read_only = level >= levels::rich_transactions && !rights_.read.empty();
@@ -80,7 +81,11 @@ public:
            (!rights_.is_filtered() || lacks("has a filter, and so may not list keys with a delimiter"));
   }
   bool may(const watch_request& watch) { return reads(watch.start, watch.end); }
-  bool may(const search_request&) { return !rights_.read.empty() || lacks("may not read any key"); }
+  bool may(const search_request&) {
+    return !rights_.read.empty() ||
+           lacks(rights_.token ? "may not read any key, since its user may read none of the prefixes in read"
+                               : "may not read any key");
+  }
   bool may(const collections_request&) { return true; } // the answer has what the caller may see
   bool may(const one_of<status_request, verify_request, key_hash_request> auto&) {
     return has(permission::monitor);

@@ -21,8 +21,11 @@ std::optional<refusal> find_certified(const storage::access_table& table, creden
 /// Returns the Unix time in milliseconds at which the token ends, and sets `from.caller`.
 std::variant<std::int64_t, refusal> find_signed(const storage::access_table& table, credentials& from) {
   const auto& token = *from.jwt;
-  if (auto problem = token.claims.problem_at(from.unix_ms); !problem.empty())
+  if (auto problem = token.claims.problem_at(from.unix_ms); !problem.empty()) {
+    // The log then shows whose token it claims to be.
+    if (!token.claims.subject.empty()) problem += " (its sub is " + quoted_key(token.claims.subject) + ")";
     return refusal{refusal_kind::unauthenticated, 0, std::move(problem)};
+  }
   const auto key = key_named_by(table, from);
   if (!key) return storage::unauthenticated({signed_caller, from.jwt});
   if (!token.is_signed_by(*key).value_or(false))

@@ -1,11 +1,16 @@
 # Use ccache and the mold linker when they are installed.
 find_program(TROUPE_CCACHE ccache)
 if(TROUPE_CCACHE)
+  # ccache cannot tell that a script named c++ starts GCC, and would tie precompiled headers to the times of their files.
+  set(compiler_type auto)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    set(compiler_type gcc)
+  endif()
   # A precompiled header contains a timestamp; without this sloppiness ccache never hits for files that use
   # one. Paths are hashed relative to the checkout, so that a fresh clone reuses what another one has
   # compiled. Huge pages make the compiler faster.
   set(launcher ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-               CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_MAXSIZE=5G
+               CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_MAXSIZE=5G CCACHE_COMPILERTYPE=${compiler_type}
                GLIBC_TUNABLES=glibc.malloc.hugetlb=1 sh ${CMAKE_CURRENT_LIST_DIR}/compile.sh ${TROUPE_CCACHE})
   set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
   set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})

@@ -264,7 +264,8 @@ export interface WireResult extends Partial<Pick<SearchResult, "facets" | "corre
 
 /** The text in quotation marks, for the words of other people in a filter: `author=${quoted(name)}`. */
 export function quoted(text: string): string {
-  if (typeof (text as unknown) !== "string") throw new TypeError("quoted() takes a string; a number needs no quotation marks");
+  if (typeof (text as unknown) !== "string")
+    throw new TypeError("quoted() takes a string; a number needs no quotation marks");
   return `"${text.replace(/[\\"]/g, "\\$&")}"`;
 }
 

@@ -11,6 +11,7 @@ from support.access import ask, manage, new_user, start_with_access_control
 from support.cluster import Cluster, http_connection
 from support.deadline import wait_until
 from support.programs import CHECKOUT, MODEL_DIR
+from support.signed_tokens import Signer
 from test_members import growing, is_known_to_wait
 from test_recover import recover
 
@@ -66,6 +67,7 @@ EXAMPLES = {
     "PUT /v1/roles/{name}": ("", {}),
     "PUT /v1/users/{name}": ("", {"password": PASSWORD}),
     "POST /v1/tokens": ("", {"user": "admin"}),
+    "PUT /v1/signing-keys/{user}/{id}": ("", {"public_key": Signer("nobody").public_key}),
     "POST /v1/login": ("", {"user": "guest", "password": PASSWORD}),
 }
 OF_CLUSTER = {"monitor", "members", "snapshots", "users", "collections"}
@@ -79,7 +81,7 @@ def test_every_route_has_a_permission():
 def test_a_route_with_none_too_little_and_enough(cluster, route):
     needs = documented()[route]
     query, body = EXAMPLES.get(route, ("", None))
-    line = re.sub(r"(/\S*/)\{\w+\}", lambda found: found[1] + PARAMETERS.get(found[1], "nobody"), route) + query
+    line = re.sub(r"(/\S*?/|/)\{\w+\}", lambda found: found[1] + PARAMETERS.get(found[1], "nobody"), route) + query
     node = cluster.follower()
 
     def answer_with(permissions, prefix="a"):

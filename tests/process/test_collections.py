@@ -44,7 +44,7 @@ def built(db, name):
 def test_a_collection_over_existing_keys_corrects_typos_by_its_own_words(db):
     db.bulk_set({"shop/1": {"title": "dress", "sold": 1}, "shop/2": {"title": "dress", "sold": 9}})
     db.set("reviews/1", "a nice dres")
-    assert found(db, "dres", prefix="shop/") == []
+    assert found(db, "dres") == ["reviews/1"]
     db.put_collection("shop", fields=["title"], synonyms=["frock, dress", "=>"], tie_break="sold:desc")
     shown = built(db, "shop")
     assert (shown.prefix, shown.documents, shown.progress, shown.tie_break) == ("shop/", 2, 1, "sold:desc")

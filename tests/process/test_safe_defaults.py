@@ -255,7 +255,7 @@ def test_a_node_at_its_limit_of_open_files_says_so_and_does_not_blame_the_disk(m
         def put_has_been_logged():
             connection.request("PUT", "/v1/kv/k", bytes(100_000))
             connection.getresponse().read()
-            return "open files" in node.process.log()
+            return "Too many open files" in node.process.log()
 
         put_has_been_logged()
         resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (3, 3))

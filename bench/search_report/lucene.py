@@ -50,13 +50,14 @@ def pieces() -> list[str]:
 
 
 def typed_queries(all_texts: list[str]) -> Iterator[str]:
-    """Yields neighbouring words of WordNet's glosses, never the same twice. A third of the queries also have the name of
-    a person or a place that no text has."""
+    """Yields neighbouring words of WordNet's glosses, never the same twice. A third of the queries also have the name
+    of a person or a place that no text has."""
     known = {word for text in set(all_texts) for word in re.findall("[a-z]+", text.lower())}
     instances = [line.split()[4] for line in (texts.WORDNET / "data.noun").read_text(encoding="latin-1").splitlines()
                  if " @i " in line]
     names = sorted({word for one in instances for word in re.findall("[a-z]+", one.lower())} - known)
-    dice, glosses, seen = random.Random(1), texts.glosses(), set()
+    dice, glosses = random.Random(1), texts.glosses()
+    seen: set[str] = set()
     while True:
         words = re.findall("[a-z]+", dice.choice(glosses).lower())
         first = dice.randrange(max(1, len(words) - 2))

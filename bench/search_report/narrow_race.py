@@ -29,7 +29,7 @@ from .peers import Searcher
 from .tenant_data import APPLICATIONS, Application, Query, Record, tenant_of
 
 QUERIES, USERS, SECONDS = 200, 400, 0.25
-SETTINGS = {**TEXT_INDEX, "limits": {"idle_timeout": "1h"}}
+SETTINGS: dict[str, object] = {**TEXT_INDEX, "limits": {"idle_timeout": "1h"}}
 Call = Callable[[], object]
 
 

@@ -15,11 +15,6 @@ namespace troupe::storage {
 
 namespace {
 
-/// The feature level whose rules apply: the level in force, even if this build supports newer ones.
-feature_level rules_of(const state_parts& s) {
-  return deliberately(bug::apply_new_rules_early) ? s.known_level : s.level;
-}
-
 /// A repetition may name other keys than the first request did, and rights may have ended since.
 command_result recall_for(const access_rights& rights, const blob& remembered) {
   auto r = recall(remembered);
@@ -53,7 +48,7 @@ command_result state_parts::apply_membership(std::string_view payload) {
 
 command_result state_parts::apply_command(const entry& e, result<command>& decoded) {
   if (e.from.number != 0) {
-    switch (proposers.note(e.from, index, time_ms, rules_of(*this))) {
+    switch (proposers.note(e.from, index, time_ms, level)) {
     case proposal_verdict::fresh: break;
     case proposal_verdict::repeated:
       if (deliberately(bug::repeat_proposal)) break;
@@ -69,7 +64,7 @@ command_result state_parts::apply_command(const entry& e, result<command>& decod
   }
   // Only the leader's own commands have no proposal id.
   if (e.from.number == 0 && !decoded->author) decoded->author = member_caller;
-  if (authorize(access, *decoded, rules_of(*this))) return answer(outcome::denied);
+  if (authorize(access, *decoded, level)) return answer(outcome::denied);
   return apply_once(*decoded, *access.rights_of(decoded->author));
 }
 
@@ -118,7 +113,7 @@ struct state_parts::executor {
   }
   command_result operator()(const open_session&) const {
     session_id id{s.index.value};
-    if (!s.sessions.open(id, s.time_ms, rules_of(s), rights.user)) return s.answer(outcome::sessions_full);
+    if (!s.sessions.open(id, s.time_ms, s.level, rights.user)) return s.answer(outcome::sessions_full);
     auto r = applied();
     r.session = id;
     return r;
@@ -165,7 +160,8 @@ struct state_parts::executor {
     return applied();
   }
   command_result operator()(const raise_feature_level& raise) const {
-    if (!s.level_held) s.set_level(std::max(s.level, raise.level), false, author);
+    const auto wanted = deliberately(bug::apply_new_rules_early) ? s.known_level : raise.level;
+    if (!s.level_held) s.set_level(std::max(s.level, wanted), false, author);
     return applied();
   }
 

@@ -277,7 +277,11 @@ void cluster::restart_later(node& n) {
 void cluster::draw_time_outs(node& n) {
   if (!time_outs_differ_) return;
   auto s = raft_.core;
-  s.election_ticks_min = static_cast<unsigned>(around_.random.between(2 * s.heartbeat_ticks + 1, 30));
+  // A lease is at risk where the longest time-out meets the shortest, so most are one of these.
+  const unsigned shortest = 2 * s.heartbeat_ticks + 1;
+  const unsigned longest = 30;
+  const auto any = static_cast<unsigned>(around_.random.between(shortest, longest));
+  s.election_ticks_min = around_.random.pick(std::vector{shortest, shortest, longest, any});
   s.election_ticks_max = 2 * s.election_ticks_min;
   s.lease_promise_us = raft::lease_promise_us(s.election_ticks_min, s.tick_us);
   n.configure(s);

@@ -148,7 +148,13 @@ class RevokedLeases(Load):
         self._leases = [await self._lease_with_keys(nodes, number) for number in range(self.LEASES + 1)]
 
     async def _revoke(self, nodes: Nodes, number: int) -> None:
-        await nodes.leader.insist("DELETE", f"/v1/leases/{self._leases[number]}")
+        repeated = nodes.leader.repeated
+        try:
+            await nodes.leader.insist("DELETE", f"/v1/leases/{self._leases[number]}")
+        except Failure as failure:
+            # An attempt that has timed out may have revoked it.
+            if nodes.leader.repeated == repeated or "lease-not-found" not in str(failure):
+                raise
 
     async def one_entry(self, nodes: Nodes) -> float:
         return await timed(self._revoke(nodes, self.LEASES))

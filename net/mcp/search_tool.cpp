@@ -3,7 +3,6 @@
 #include "command/check_search.hpp"
 #include "command/limits.hpp"
 #include "formats/json/json.hpp"
-#include "net/mcp/tool_page.hpp"
 
 #include <set>
 
@@ -14,7 +13,7 @@ namespace {
 constexpr std::string_view filter_advice =
     "\n"
     R"(A filter looks like: price<20 brand="Acme Ltd" (size=S OR size=M) -tags=sale. )"
-    "The tool collections lists the fields.";
+    "One element of an array meets all of items.{colour=red size=S}. The tool collections lists the fields.";
 constexpr std::size_t similar_hits_max = 5;
 /// No vector is as similar as this, so a hybrid search ranks by meaning but finds only by words.
 constexpr std::string_view unreachable_similarity = "1e300";
@@ -35,9 +34,25 @@ std::vector<std::string> warnings_in(std::string_view answer) {
   return out;
 }
 
+/// Leaves out the members of each facet that are null or an empty string, as tool_arguments does with
+/// arguments.
+void add_facets(json_writer& out, std::string_view facets) {
+  out.member("facets").array([&] {
+    each_json_part(facets, [&](auto&, std::string_view facet) {
+      if (!facet.starts_with('{')) return void(out.add(json_raw{facet}));
+      out.object([&] {
+        each_json_part(facet, [&](const std::string& name, std::string_view value) {
+          if (value != "null" && value != R"("")") out.add(name, json_raw{value});
+        });
+      });
+    });
+  });
+}
+
 } // namespace
 
 search_tool::search_tool(tool_arguments arguments) : arguments_(std::move(arguments)) {
+  if (cursor_) return;
   // Such a query has no meaning to rank by, so it must not wait for vectors.
   has_query_ = !is_blank_or_star(arguments_.text("query").value_or(""));
   if (!has_query_) return;
@@ -46,7 +61,14 @@ search_tool::search_tool(tool_arguments arguments) : arguments_(std::move(argume
   if (mode_ == "semantic") stage_ = stage::similar;
 }
 
+bool search_tool::is_resumable() const {
+  const auto sort = arguments_.text("sort");
+  return mode_ == "text" && (!has_query_ || (sort && !sort->contains(sort_by_score)));
+}
+
 std::string search_tool::body() const {
+  if (cursor_)
+    return json_object([&](json_writer& out) { out.add("cursor", *cursor_).add("limit", limit_); });
   const bool needs_all_words = stage_ == stage::matching || stage_ == stage::unfiltered;
   return json_object([&](json_writer& out) {
     out.add("q", has_query_ ? arguments_.text("query").value() : "*")
@@ -54,9 +76,12 @@ std::string search_tool::body() const {
         .add("mode", mode_);
     const std::uint64_t end = limits::search_results_max;
     out.add("limit", offset_ < end ? std::min(limit_, end - offset_) : limit_).add("offset", offset_);
+    if (limit_ > 0 && offset_ + limit_ >= end && is_resumable())
+      out.add("paged", true).add("snapshot", false);
     if (mode_ != "text") out.add("vectors", "wait");
     if (tries_hybrid_) out.add("text_fallback", true);
-    if (has_query_ && mode_ != "semantic") out.add("fill", needs_all_words ? 0 : limit_);
+    if (has_query_ && mode_ != "semantic")
+      out.add("fill", needs_all_words ? 0 : std::max<std::uint64_t>(limit_, 1));
     if (mode_ != "text" && stage_ != stage::nearest)
       out.add("min_similarity", json_raw{needs_all_words ? unreachable_similarity : R"("auto")"});
     const auto copy = [&](const std::string& name) {
@@ -66,11 +91,21 @@ std::string search_tool::body() const {
       copy(name);
     if (stage_ != stage::unfiltered) copy("filter");
     if (matches_.empty()) copy("sort");
-    if (matches_.empty() && stage_ != stage::nearest) copy("facets");
+    if (const auto facets = arguments_.json("facets");
+        !facets.empty() && matches_.empty() && stage_ != stage::nearest)
+      add_facets(out, facets);
   });
 }
 
 std::optional<result<std::string>> search_tool::take(std::string_view answer) {
+  if (cursor_) {
+    tool_page page;
+    json_object([&](json_writer& out) { add_hits(out, page, "hits", json_member(answer, "hits")); });
+    if (!page.is_cut) return output(answer);
+    // Only the route can make the cursor of a shorter page.
+    limit_ = std::min(page.count, limit_ - 1);
+    return std::nullopt;
+  }
   if (stage_ == stage::similar && !matches_.empty()) return output(matches_, similar_hits(answer));
   const auto next = stage_after(answer);
   if (!next) return output(answer);
@@ -89,7 +124,7 @@ std::optional<search_tool::stage> search_tool::stage_after(std::string_view answ
   if (stage_ == stage::matching && total == 0)
     return arguments_.text("filter") ? stage::unfiltered : stage::similar;
   if (stage_ == stage::matching && total < limit_ && is_first_page_by_score) return stage::similar;
-  if (stage_ == stage::similar && total == 0 && is_first_page_by_score && mode_ != "text")
+  if (stage_ == stage::similar && total == 0 && is_first_page_by_score && mode_ != "text" && limit_ > 0)
     return stage::nearest;
   return std::nullopt;
 }
@@ -129,6 +164,12 @@ std::string search_tool::similar_hits(std::string_view answer) const {
   return out.empty() ? out : out + ']';
 }
 
+void search_tool::add_hits(json_writer& out, tool_page& page, json_name name, std::string_view hits) const {
+  const bool is_selection = !arguments_.json("select").empty();
+  page.add(out, name, hits,
+           [&](json_writer& row, std::string_view hit) { add_listed_entry(row, hit, is_selection); });
+}
+
 result<std::string> search_tool::output(std::string_view answer, std::string_view similar) const {
   auto total = total_in(answer);
   if (stage_ == stage::nearest) total = std::min(total, limit_);
@@ -148,21 +189,20 @@ result<std::string> search_tool::output(std::string_view answer, std::string_vie
     warnings.emplace_back(
         "a sorted search goes by words alone; to find a similar meaning, use the mode hybrid");
   if (json_member(answer, "facets").size() > tool_page::bytes_max)
-    return error{errc::too_large, "the facets are too large; ask for fewer"};
+    return error{errc::too_large, "the facets are too large; ask for fewer entries or wider buckets"};
   return json_object([&](json_writer& out) {
-    const auto fill = [&](json_writer& row, std::string_view hit) {
-      add_listed_entry(row, hit, !arguments_.json("select").empty());
-    };
     tool_page page;
-    page.add(out, "hits", json_member(answer, "hits"), fill);
+    add_hits(out, page, "hits", json_member(answer, "hits"));
     const auto next = offset_ + page.count;
     out.add("total", total).add("mode", mode);
-    copy_members(out, answer, {"facets", "facet_stats", "corrections"});
-    if (!similar.empty() && !page.is_cut) page.add(out, "similar", similar, fill);
+    copy_members(out, answer, {"facets", "facet_stats", "facets_cut", "corrections"});
+    if (!similar.empty() && !page.is_cut) add_hits(out, page, "similar", similar);
     if (!warnings.empty()) out.add("warnings", warnings);
+    if (cursor_) return add_cursor(out, answer);
     if (next == offset_ || next >= total) return;
     if (next < limits::search_results_max) return add_next_offset(out, next);
-    out.add("more", "a search goes no further; narrow it, or use list");
+    if (is_resumable()) return add_cursor(out, answer);
+    out.add("more", "a search by score goes no further; narrow it, or sort it by a field in the mode text");
   });
 }
 

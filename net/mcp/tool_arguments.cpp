@@ -16,6 +16,16 @@ bool has_json_string(std::string_view array, std::string_view text) {
 
 /// What the value must be, if it is not.
 std::string violation_of(std::string_view value, std::string_view schema) {
+  if (const auto choices = json_member(schema, "anyOf"); !choices.empty()) {
+    std::string all;
+    bool fits = false;
+    each_json_part(choices, [&](auto&, std::string_view choice) {
+      const auto must = violation_of(value, choice);
+      fits = fits || must.empty();
+      all.append(all.empty() ? "" : " or ").append(must);
+    });
+    return fits ? std::string{} : all;
+  }
   const auto type = json_string_member(schema, "type");
   if (type == "string" && !value.starts_with('"')) return "a string";
   if (type == "object" && !value.starts_with('{')) return "an object";
@@ -33,11 +43,12 @@ std::string violation_of(std::string_view value, std::string_view schema) {
 }
 
 /// Some clients send every argument as a string, and others send a query of digits as a number. That is
-/// unambiguous where the schema has only one type.
+/// unambiguous where the schema allows no string, or only strings.
 std::string in_type_of(std::string_view schema, std::string_view value) {
   const auto type = json_string_member(schema, "type");
   if (type == "string" && is_json_number(value)) return '"' + std::string{value} + '"';
-  if (!type || type == "string" || !value.starts_with('"')) return std::string{value};
+  if (type == "string" || !value.starts_with('"') || violation_of(value, schema).empty())
+    return std::string{value};
   const auto inner = unescaped(value);
   return check_json(inner, json_depth_any) ? compact_json(inner) : std::string{value};
 }

@@ -14,11 +14,11 @@ namespace troupe::net {
 /// required, since many models fill in all that a schema has.
 class tool_arguments {
 public:
-  /// Checks `written`, the JSON object of the arguments, against the tool's input schema (type, enum,
+  /// Checks `written`, the JSON object of the arguments, against the tool's input schema (type, anyOf, enum,
   /// minimum, maximum, required), and fills in defaults. Unknown and repeated arguments are refused, and the
-  /// error's text is meant for the model. A number is accepted for a string, and JSON within a string for any
-  /// other `type`; an argument whose schema has none stays as it is. Precondition: both texts are valid JSON,
-  /// except that `written` may be empty.
+  /// error's text is meant for the model. A number is accepted for a string, and JSON within a string where
+  /// the schema allows no string. Precondition: both texts are valid JSON, except that `written` may be
+  /// empty.
   static result<tool_arguments> read(std::string_view written, std::string_view schema);
 
   /// Returns the argument as JSON, or an empty view if it is not given and has no default.

@@ -57,8 +57,11 @@ result<http_request> tool_call::key_request() const {
   http_target target{{"v1", "kv"}, {{"key", arguments_.text("key").value_or("")}}};
   if (const auto ttl = arguments_.text("ttl")) target.parameters.emplace_back("ttl", *ttl);
   auto out = request_to(name_ == "get" ? http_method::get : http_method::del, target);
-  if (name_ == "patch")
-    out = request_to(http_method::patch, target, "application/json", std::string{arguments_.json("patch")});
+  if (name_ == "patch") {
+    const auto patch = arguments_.json("patch");
+    const auto* type = patch.starts_with('[') ? "application/json-patch+json" : "application/json";
+    out = request_to(http_method::patch, target, type, std::string{patch});
+  }
   if (name_ == "put") {
     // Text, JSON or bytes, as in every other body.
     auto read = read_json(std::string{R"({"value":)"}.append(arguments_.json("value")) + '}', json_depth_any);
@@ -115,8 +118,7 @@ std::optional<std::string> tool_call::list_output(std::string_view answer) {
       page.add(out, "directories", directories, [](json_writer& row, std::string_view one) {
         copy_members(row, one, {"prefix", "count"});
       });
-    if (const auto cursor = json_string_member(answer, "cursor"))
-      out.add("cursor", *cursor).add("more", "call again with this cursor");
+    add_cursor(out, answer);
   });
   if (!page.is_cut) return text;
   // Only the route can make the cursor of a shorter page.

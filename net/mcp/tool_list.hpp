@@ -17,26 +17,40 @@ inline constexpr std::string_view mcp_tool_list = R"json([
  "annotations": {"readOnlyHint": true, "openWorldHint": false},
  "inputSchema": {"type": "object", "additionalProperties": false, "properties": {
    "query": {"type": "string", "description":
-     "Words or a question, which any field may match. To count or sort by a field, omit it and filter."},
+     "Words or a question, which any field may match. To count, sum or sort by a field, omit it and filter."},
    "filter": {"type": "string", "description":
-     "price<20 brand=\"Whole Name\" title:word (size=S OR size=M) -tag=old -has:note at>now-7d"},
+     "price<20 brand=\"Whole Name\" title:word (size=S OR size=M) -has:note at>now-7d items.{sku=a qty>1}"},
    "collection": {"type": "string"},
    "prefix": {"type": "string", "description": "Only keys with this prefix."},
    "mode": {"type": "string", "enum": ["text", "semantic", "hybrid"], "description":
      "By words, by meaning, or by both. Default: hybrid where it is available, otherwise text."},
    "sort": {"type": "string", "description": "Such as price:desc,name. @revision:desc is newest first."},
    "select": {"type": "array", "items": {"type": "string"}, "description": "Return only these fields."},
-   "facets": {"type": "array", "items": {"type": "string"}, "description":
-     "Count the 10 most common values of these fields; brand:50 counts 50."},
-   "limit": {"type": "integer", "minimum": 1, "maximum": 100, "default": 10},
-   "offset": {"type": "integer", "minimum": 0, "description": "next_offset of the page before."}}},
+   "facets": {"type": "array", "description":
+     "Count and sum the matches by a field, as in {\"field\":\"at\",\"by\":\"month\",\"stats\":[\"price\"]}.",
+    "items": {"anyOf": [{"type": "string"},
+     {"type": "object", "additionalProperties": false, "required": ["field"], "properties": {
+       "field": {"type": "string"},
+       "by": {"description": "Buckets: a unit of time, a width, or ascending bounds.", "anyOf": [
+         {"type": "string", "enum": ["hour", "day", "week", "month", "quarter", "year"]},
+         {"type": "number"}, {"type": "array", "items": {"type": "number"}}]},
+       "zone": {"type": "string", "description": "For a unit of time, such as Europe/Berlin. Default: UTC."},
+       "stats": {"type": "array", "items": {"type": "string"}, "description":
+         "Each entry gets the sum, avg, min and max of these fields."},
+       "sort": {"type": "string", "description": "Such as sum(price):desc, for the top values. Not with by."},
+       "limit": {"type": "integer", "minimum": 1, "description": "Default: 10 values, or all buckets."}}}]}},
+   "limit": {"type": "integer", "minimum": 0, "maximum": 100, "default": 10, "description":
+     "0 returns only total and facets."},
+   "offset": {"type": "integer", "minimum": 0, "description": "next_offset of the page before."},
+   "cursor": {"type": "string", "description": "That of the page before. Repeat its other arguments."}}},
  "outputSchema": {"type": "object", "required": ["hits", "total", "mode"], "properties": {
    "hits": {"type": "array", "items": {"type": "object"}},
    "total": {"type": "integer", "description":
      "The values with all the words, unless a warning says otherwise."},
    "similar": {"type": "array", "items": {"type": "object"}, "description":
      "Values that lack a word of the query. Neither total nor facets count them."},
-   "mode": {"type": "string"}, "next_offset": {"type": "integer"}}}},
+   "facets_cut": {"type": "object", "description": "How many entries a facet has that lists only some."},
+   "mode": {"type": "string"}, "next_offset": {"type": "integer"}, "cursor": {"type": "string"}}}},
 
 {"name": "get", "title": "Read a key",
  "description": "Read the value of a key, and its revision. A long value comes in parts.",
@@ -92,8 +106,13 @@ inline constexpr std::string_view mcp_tool_list = R"json([
  "inputSchema": {"type": "object", "additionalProperties": false, "required": ["key", "patch"],
   "properties": {
    "key": {"type": "string"},
-   "patch": {"type": "object", "description":
-     "A JSON Merge Patch: null removes a field, and an array is replaced whole."},
+   "patch": {"description": "An object is merged, and an array is a JSON Patch.", "anyOf": [
+     {"type": "object", "description": "null removes a field, and an array is replaced whole."},
+     {"type": "array", "description": "All operations are applied, or none. The key must exist.",
+      "items": {"type": "object", "required": ["op", "path"], "properties": {
+        "op": {"type": "string", "enum": ["add", "remove", "replace", "move", "copy", "test", "incr"]},
+        "path": {"type": "string", "description": "Such as /a/0/b. To append, add to /a/-."},
+        "value": {"description": "incr adds this number."}, "from": {"type": "string"}}}}]},
    "if_revision": {"type": "integer", "minimum": 0, "description":
      "Only if the key still has this revision. 0: only if it is absent."}}},
  "outputSchema": {"type": "object", "properties": {"revision": {"type": "integer"}}}},

@@ -44,6 +44,11 @@ void add_next_offset(json_writer& out, std::uint64_t offset) {
   out.add("next_offset", offset).add("more", "call again with offset " + std::to_string(offset));
 }
 
+void add_cursor(json_writer& out, std::string_view answer) {
+  if (const auto cursor = json_string_member(answer, "cursor"))
+    out.add("cursor", *cursor).add("more", "call again with this cursor");
+}
+
 std::string cause_in(std::string_view problem) {
   auto text = json_string_member(problem, "detail").value_or("");
   const auto part = json_string_member(problem, "part");

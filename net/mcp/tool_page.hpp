@@ -56,6 +56,9 @@ std::optional<std::size_t> add_entry(json_writer& out, std::string_view entry, s
 void add_listed_entry(json_writer& out, std::string_view entry, bool is_selection = false);
 /// Writes `next_offset`, and a member `more` that tells the model to call again with it.
 void add_next_offset(json_writer& out, std::uint64_t offset);
+/// Writes the `cursor` of a route's answer, if it has one, and a member `more` that tells the model to call
+/// again with it.
+void add_cursor(json_writer& out, std::string_view answer);
 
 /// Returns the `detail` of a problem document in the terms of the tools: `q` is called `query`, and the
 /// advice to pass a vector is removed. Returns an empty string if there is no detail.

@@ -151,10 +151,11 @@ TEST(mcp, wrong_arguments_are_named) {
            {"get", R"({"key":"a","key":"b"})", "key is given twice"},
            {"get", R"({"name":"a"})", "the arguments are key, offset"},
            {"search", R"({"filter":{"a":1}})", "must be a string. price<20"},
-           {"search", R"({"limit":101})", "limit must be a whole number from 1 to 100"},
+           {"search", R"({"limit":101})", "limit must be a whole number from 0 to 100"},
            {"search", R"({"limit":"2 or 3"})", "limit must be a whole number"},
            {"search", R"({"facets":"{}"})", "facets must be an array"},
            {"search", R"({"mode":"fuzzy"})", R"(one of ["text","semantic","hybrid"])"},
+           {"patch", R"({"key":"a","patch":7})", "patch must be an object or an array"},
            {"delete", R"({"key":"a","if_revision":-1})", "from 1 on"},
            {"put", R"({"key":"a","value":{"base64":"?"}})", "not valid base64"}})
     EXPECT_THAT(play(call(tool, arguments)).tool_error(), HasSubstr(said));
@@ -168,6 +169,7 @@ TEST(mcp, an_argument_may_come_as_json_in_a_string_where_no_string_is_allowed) {
   EXPECT_EQ(body_for("search", R"({"query":1984,"limit":"2","facets":" [\"a\"]","offset":"null"})"), plain);
   EXPECT_EQ(body_for("search", R"("{\"query\":\"1984\",\"limit\":2,\"facets\":[\"a\"]}")"), plain);
   EXPECT_EQ(body_for("patch", R"({"key":"k","patch":"{\"a\":1}"})"), R"({"a":1})");
+  EXPECT_EQ(body_for("patch", R"({"key":"k","patch":"[]"})"), "[]");
   EXPECT_EQ(play(call("put", R"({"key":"k","value":"[1]"})"), {answer("{}")}).asked.at(0).content_type,
             "text/plain; charset=utf-8");
 }
@@ -217,12 +219,49 @@ TEST(mcp, a_semantic_search_that_times_out_suggests_the_text_mode) {
   EXPECT_EQ(play(call("search", R"({"query":"a","mode":"text"})"), {late}).tool_error(), "late");
 }
 
-TEST(mcp, no_page_is_offered_beyond_the_limit_of_a_search) {
-  const auto last =
-      play(call("search", R"({"offset":9997})"), {answer(R"({"total":10200,"hits":)" + rows(3, 1) + "}")});
-  EXPECT_THAT(last.asked.at(0).body, HasSubstr(R"("limit":3,)"));
-  EXPECT_FALSE(last.output("").as_object().contains("next_offset"));
-  EXPECT_THAT(last.output("/more").as_string().c_str(), HasSubstr("narrow"));
+TEST(mcp, a_search_by_score_offers_no_page_beyond_the_last_offset) {
+  for (const std::string order :
+       {R"("mode":"text")", R"("sort":"a,@score")", R"("sort":"a","mode":"hybrid")"}) {
+    const auto last = play(call("search", R"({"query":"a","offset":9997,)" + order + "}"),
+                           {answer(R"({"total":10200,"hits":)" + rows(3, 1) + "}")});
+    EXPECT_THAT(last.asked.at(0).body, HasSubstr(R"("limit":3,)"));
+    EXPECT_THAT(last.asked.at(0).body, testing::Not(HasSubstr("paged")));
+    EXPECT_FALSE(last.output("").as_object().contains("next_offset"));
+    EXPECT_THAT(last.output("/more").as_string().c_str(), HasSubstr("narrow"));
+  }
+}
+
+TEST(mcp, a_cursor_is_offered_only_with_all_the_hits_before_it) {
+  const auto page = [](int count) {
+    return answer(R"({"total":10200,"cursor":"after )" + std::to_string(count) + R"(","hits":)" +
+                  rows(count, 900) + "}");
+  };
+  const auto cut = play(call("search", R"({"offset":9950,"limit":50})"), {page(50)});
+  EXPECT_EQ(cut.output("/next_offset"), 9'975);
+  EXPECT_FALSE(cut.output("").as_object().contains("cursor"));
+
+  const auto last = play(call("search", R"({"offset":9975,"limit":50})"), {page(25)});
+  EXPECT_THAT(last.asked.at(0).body, HasSubstr(R"("paged":true,"snapshot":false)"));
+  EXPECT_EQ(last.output("/cursor"), "after 25");
+
+  const auto further =
+      play(call("search", R"({"query":"a","sort":"b","cursor":"c","limit":50})"), {page(50), page(25)});
+  EXPECT_EQ(further.asked.at(1).body, R"({"cursor":"c","limit":25})");
+  EXPECT_EQ(further.output("/hits").as_array().size(), 25U);
+  EXPECT_EQ(further.output("/cursor"), "after 25");
+}
+
+TEST(mcp, the_empty_members_of_a_facet_count_as_not_given) {
+  const auto found =
+      play(call("search", R"({"facets":["a:5",{"field":"b","by":0.10,"zone":"","sort":null}]})"),
+           {answer(R"({"hits":[],"total":0})")});
+  EXPECT_THAT(found.asked.at(0).body, HasSubstr(R"("facets":["a:5",{"field":"b","by":0.10}])"));
+}
+
+TEST(mcp, a_search_without_hits_counts_partial_matches_but_does_not_look_for_the_nearest) {
+  const auto none = answer(R"({"hits":[],"total":0})");
+  const auto found = play(call("search", R"({"query":"a b","limit":0})"), {none, none});
+  EXPECT_THAT(found.asked.at(1).body, HasSubstr(R"("fill":1,)"));
 }
 
 TEST(mcp, a_filter_that_finds_nothing_is_no_error_and_has_its_hints) {

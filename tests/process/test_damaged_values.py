@@ -34,7 +34,9 @@ def put(node, key, dice):
 
 
 def snapshot(node):
-    wait_until(lambda: node.request("POST", "/v1/snapshot") and kinds(node) == [".keys"], 30, "a sparse snapshot")
+    """Afterwards all values are in tables, and the node changes no table until the next write."""
+    wait_until(lambda: node.request("POST", "/v1/snapshot").status == 200 and kinds(node) == [".keys"], 30,
+               "a sparse snapshot")
 
 
 def fill(node, dice):
@@ -184,16 +186,20 @@ def test_damage_while_a_node_is_running_is_harmless_or_reported(make_cluster, tm
 
 @pytest.fixture
 def filled(make_cluster):
-    """Returns a node, its values, and for `k3` and `k9` the tables that hold nothing else."""
+    """Returns a node, its values, and for `k3` and `k9` the tables that hold nothing else.
+
+    At its next tick, the node writes a table by itself if more than half of the cache waits, and two values are more.
+    So a snapshot follows at most two puts: otherwise timing would decide which tables there are, and which are joined.
+    """
     node = make_cluster(size=1, settings=SETTINGS).start().nodes[0]
     dice, values, tables = random.Random(1), {}, {}
-    for key in (f"k{number}" for number in range(12)):
+    for keys in ("k0", "k1"), ("k2", "k4"), ("k5", "k6"), ("k8", "k10"), ("k3",), ("k11", "k7"), ("k9",):
         before = set(tables_of(node, sizes=False))
-        values[key] = put(node, key, dice)
-        if key in ("k2", "k3", "k8", "k9", "k11"):
-            snapshot(node)
-        if key in ("k3", "k9"):
-            (tables[key],) = set(tables_of(node, sizes=False)) - before
+        values |= {key: put(node, key, dice) for key in keys}
+        snapshot(node)
+        if len(keys) == 1:
+            (tables[keys[0]],) = set(tables_of(node, sizes=False)) - before
+    assert all(table.exists() for table in tables.values()), "the node has joined a table that the tests damage"
     return node, values, tables
 
 

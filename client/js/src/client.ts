@@ -12,6 +12,7 @@ import { type CallOptions, checkNames, type Duration, leaseId, type LeaseRef } f
 import { type Answer, errorOf, hasProblem, jsonIn, type Query, type Request, targetOf, withJson } from "./protocol.js";
 import {
   type Freshness,
+  type PageOptions,
   searchInJson,
   type SearchOptions,
   type SearchParameters,
@@ -89,19 +90,22 @@ export class Client extends Store {
   }
 
   /**
-   * The pages of a search, with up to `limit` hits each. They show the results of the first request, up to 10,000
-   * hits. Throws `CursorGone` if the node that has them is lost, or was not asked for a minute.
+   * The pages of a search, with up to `limit` hits each. The first 10,000 hits are those of the first request,
+   * and throw `CursorGone` if the node that has them is lost, or was not asked for a minute.
+   *
+   * A text search without `distinct` that has no words or is sorted by fields goes on to its last match, and throws
+   * `CursorGone` only if matches have changed meanwhile. With `snapshot: false` it never does.
    */
   async *searchPages<T = unknown>(
     q?: string,
-    options: SearchParameters & Freshness = {},
+    options: PageOptions = {},
   ): AsyncGenerator<SearchResult<T>, void, undefined> {
     const { signal, consistency, minRevision, waitVectors, timeout, ...parameters } = options;
     if (parameters.limit === 0 || "paged" in parameters || "cursor" in parameters)
       throw new InvalidRequest("searchPages needs a limit above 0, and sets paged and cursor itself");
     const body = { ...searchInJson(q, parameters), paged: true };
     const freshness = { consistency, minRevision, waitVectors, timeout };
-    // Only one node knows the cursor, and other calls may turn the client to another.
+    // Only one node keeps the snapshot, and other calls may turn the client to another.
     const memory = new Memory(this.transport.memory.preferred);
     let cursor: string | undefined;
     do {

@@ -58,7 +58,7 @@ export class TooLarge extends InvalidRequest {
   override name = "TooLarge";
 }
 
-/** Never thrown for a key that is absent. */
+/** For a key that is absent, only a JSON Patch throws it. */
 export class NotFound extends TroupeError {
   override name = "NotFound";
 }
@@ -90,7 +90,7 @@ export class LeaseLost extends TroupeError {
   override name = "LeaseLost";
 }
 
-/** The node has dropped the results of this cursor, or another node made it. Search again. */
+/** The node does not have the results of this cursor, and cannot find the same ones again. Search again. */
 export class CursorGone extends TroupeError {
   override name = "CursorGone";
 }

@@ -34,9 +34,10 @@ export type {
   Rule,
 } from "./collections.js";
 export * from "./errors.js";
+export type { Facet, FacetRange, FacetStats, FacetValue, TimeUnit } from "./facets.js";
 export type { ImportOptions, ImportResult, ImportSource } from "./imports.js";
 export { parseJson, stringifyJson } from "./json.js";
-export type { Conditions, SetOptions } from "./keys.js";
+export type { Conditions, Patch, PatchOperation, SetOptions } from "./keys.js";
 export type { Lease } from "./lease.js";
 export type { LeaseStatus } from "./leases.js";
 export type { Lock, LockOptions } from "./lock.js";
@@ -46,13 +47,11 @@ export type { Bounds, ItemOptions, RangeToDelete, ReadOptions, ScanOptions } fro
 export type {
   Box,
   Explanation,
-  Facet,
-  FacetRange,
-  FacetValue,
   Freshness,
   Highlight,
   Hit,
   Near,
+  PageOptions,
   Passage,
   SearchOptions,
   SearchParameters,

@@ -62,16 +62,33 @@ export function put(key: Key, value: unknown, options: SetOptions, query: Query 
   };
 }
 
-/** Refuses all but an object: anything else, such as the text of `JSON.stringify`, would replace the whole value. */
-export function mergePatch(changes: object): string {
+/** An operation of a JSON Patch (RFC 6902). `incr` adds to a number, and creates a missing member. */
+export type PatchOperation =
+  | { op: "add" | "replace" | "test"; path: string; value: unknown }
+  | { op: "remove"; path: string }
+  | { op: "move" | "copy"; from: string; path: string }
+  | { op: "incr"; path: string; value: number | bigint };
+
+/** An array is a JSON Patch, and any other object a JSON Merge Patch. */
+export type Patch = readonly PatchOperation[] | object;
+
+/** Refuses all but an object or an array: the text of `JSON.stringify`, say, would replace the whole value. */
+export function patchText(changes: Patch): string {
   const text = stringifyJson(changes);
-  if (!text.startsWith("{")) throw new InvalidRequest("a patch is an object; set() replaces a whole value");
+  if (!/^[{[]/.test(text))
+    throw new InvalidRequest("a patch is an object, or an array of operations; set() replaces a whole value");
   return text;
 }
 
-export function patch(key: Key, changes: object, options: Conditions): Request {
-  const headers = { "content-type": "application/merge-patch+json", ...conditionHeaders(options) };
-  return { method: "PATCH", target: keyTarget(key, {}), body: mergePatch(changes), headers, write: true };
+export function isJsonPatch(text: string): boolean {
+  return text.startsWith("[");
+}
+
+export function patch(key: Key, changes: Patch, options: Conditions): Request {
+  const body = patchText(changes);
+  const type = isJsonPatch(body) ? "application/json-patch+json" : "application/merge-patch+json";
+  const headers = { "content-type": type, ...conditionHeaders(options) };
+  return { method: "PATCH", target: keyTarget(key, {}), body, headers, write: true };
 }
 
 export function remove(key: Key, options: Conditions, query: Query = {}): Request {

@@ -1,6 +1,7 @@
 // The parameters and results of searches.
 
 import { attemptLimit } from "./attempts.js";
+import { type Facet, type Facets, facetsOf, type WireFacets } from "./facets.js";
 import { refuseGuessedOptions } from "./guesses.js";
 import { camelCased, snakeCased } from "./json.js";
 import { type CallOptions, type Duration, durationText, listOf, milliseconds } from "./options.js";
@@ -11,7 +12,6 @@ import {
   bytesFromJson,
   bytesOf,
   decoder,
-  type Int64,
   type Key,
   keyInJson,
   type MediaType,
@@ -54,13 +54,6 @@ export interface Box {
   east: number;
 }
 
-export interface Facet {
-  field: string;
-  limit?: number | undefined;
-  /** Only the values in which each of these words begins a word. */
-  query?: string | undefined;
-}
-
 /** The parameters of the HTTP interface, in camel case. */
 export interface SearchParameters {
   /** By default "text", and "semantic" with `like`. */
@@ -78,6 +71,7 @@ export interface SearchParameters {
   facets?: readonly (string | Facet)[] | undefined;
   /** Such as "price:desc,name", or "@distance" with `near`. */
   sort?: string | readonly string[] | undefined;
+  /** 0 returns only the total and the facets. */
   limit?: number | undefined;
   offset?: number | undefined;
   vector?: Vector | undefined;
@@ -121,8 +115,16 @@ export interface SearchParameters {
   textFallback?: boolean | undefined;
 }
 
-export interface SearchOptions extends SearchParameters, Freshness {
-  /** The result has a `cursor` for the next page, which only the same node accepts. */
+export interface PageOptions extends SearchParameters, Freshness {
+  /**
+   * By default one node keeps the first 10,000 hits as they were. With false any node finds each page anew, which needs
+   * a text search without `distinct` that has no words or is sorted by fields.
+   */
+  snapshot?: boolean | undefined;
+}
+
+export interface SearchOptions extends PageOptions {
+  /** The result has a `cursor` for the next page. */
   paged?: boolean | undefined;
   cursor?: string | undefined;
 }
@@ -193,22 +195,7 @@ export interface Hit<T = unknown> {
   furtherVectors?: Float32Array[];
 }
 
-export interface FacetValue {
-  value: string | number | bigint | boolean;
-  count: number;
-  /** Finds the values that were counted. */
-  filter: string;
-}
-
-export interface FacetRange {
-  min: number | bigint;
-  max: number | bigint;
-  /** Only for a whole number beyond 2^53. */
-  exactMin?: bigint;
-  exactMax?: bigint;
-}
-
-export interface SearchResult<T = unknown> {
+export interface SearchResult<T = unknown> extends Facets {
   hits: Hit<T>[];
   total: number;
   /** More values are similar enough than `total` and the facets count. */
@@ -217,10 +204,6 @@ export interface SearchResult<T = unknown> {
   textFallback?: boolean;
   /** With `explain`: the steps that answered the prefix and the filter. */
   plan?: { by: "prefix" | "keys" | "words" | "scan" | "index" | "test"; field?: string; matches: number }[];
-  /** By field, the most frequent values first. */
-  facets: Record<string, FacetValue[]>;
-  /** Of the fields in `facets` that have numbers, over all matches. */
-  facetStats: Record<string, FacetRange>;
   /** Words that no value has, and those that were searched instead. */
   corrections: { word: string; meant: string[] }[];
   warnings: string[];
@@ -245,17 +228,11 @@ interface WireHit extends WireValue {
   further_vectors?: WireVector[];
 }
 
-interface WireRange {
-  min: Int64;
-  max: Int64;
-}
-
-export interface WireResult extends Partial<Pick<SearchResult, "facets" | "corrections" | "warnings" | "plan">> {
+export interface WireResult extends WireFacets, Partial<Pick<SearchResult, "corrections" | "warnings" | "plan">> {
   hits: WireHit[];
   total: number;
   counts_cut?: boolean;
   text_fallback?: boolean;
-  facet_stats?: Record<string, WireRange>;
   cursor?: string | null;
   indexed_revision: number;
   vector_revision: number;
@@ -316,15 +293,6 @@ function highlightOf(shown: Highlight): Highlight {
   return { ...shown, marks: shown.marks.map(([begin, end]) => [index(begin), index(end)]) };
 }
 
-function rangeOf({ min, max }: WireRange): FacetRange {
-  return {
-    min,
-    max,
-    ...(typeof min === "bigint" && { exactMin: min }),
-    ...(typeof max === "bigint" && { exactMax: max }),
-  };
-}
-
 function hitOf<T>(hit: WireHit): Hit<T> {
   return {
     key: bytesFromJson(hit.key),
@@ -352,10 +320,7 @@ export function searchResultOf<T>(shown: WireResult): SearchResult<T> {
     countsCut: shown.counts_cut ?? false,
     ...(shown.text_fallback && { textFallback: true }),
     ...(shown.plan && { plan: shown.plan }),
-    facets: shown.facets ?? {},
-    facetStats: Object.fromEntries(
-      Object.entries(shown.facet_stats ?? {}).map(([field, range]) => [field, rangeOf(range)]),
-    ),
+    ...facetsOf(shown),
     corrections: shown.corrections ?? [],
     warnings: shown.warnings ?? [],
     cursor: shown.cursor ?? undefined,

@@ -86,8 +86,12 @@ export class Store {
     return this.revisionOf(keys.put(key, value, options), options);
   }
 
-  /** Applies a JSON Merge Patch atomically: null removes a member. Keeps expiry and vector; creates an absent key. */
-  async patch(key: Key, changes: object, options: keys.Conditions = {}): Promise<number> {
+  /**
+   * Changes a JSON value atomically, and keeps its expiry and vector. An object is a JSON Merge Patch: null removes a
+   * member, and an absent key is created. An array is a JSON Patch: it throws `NotFound` for an absent key, and
+   * `Conflict` if a `test` fails or a path does not fit.
+   */
+  async patch(key: Key, changes: keys.Patch, options: keys.Conditions = {}): Promise<number> {
     checkNames(options, ...keys.CONDITIONS);
     return this.revisionOf(keys.patch(key, changes, options), options);
   }
@@ -124,9 +128,12 @@ export class Store {
     return changeWhere(this.transport, where);
   }
 
-  /** The same with a JSON Merge Patch for each of them, as in `patch`. */
-  async patchWhere({ patch, ...where }: Where & { patch: object }): Promise<WhereResult> {
-    return changeWhere(this.transport, where, keys.mergePatch(patch));
+  /**
+   * The same with a patch for each of them, as in `patch`. After `OutcomeUnknown`, repeat a JSON Patch only if both
+   * calls have the same `untilRevision`; otherwise some values get it twice.
+   */
+  async patchWhere({ patch, ...where }: Where & { patch: keys.Patch }): Promise<WhereResult> {
+    return changeWhere(this.transport, where, keys.patchText(patch));
   }
 
   /** As `set`, but returns what was there before. This and the next two need read permission, and may throw `ResultLost`. */

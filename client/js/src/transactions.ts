@@ -1,7 +1,8 @@
 // Transactions: what they compare and do, and their results.
 
 import { InvalidRequest, ServerError } from "./errors.js";
-import { type FormerVector, formerVector, embedQuery, mergePatch } from "./keys.js";
+import { Verbatim } from "./json.js";
+import { embedQuery, type FormerVector, formerVector, isJsonPatch, type Patch, patchText } from "./keys.js";
 import { checkNames, EXPIRY, type Expiry, expiryOf, type LeaseRef, wholeNumber } from "./options.js";
 import { flag, post, type Request, targetOf } from "./protocol.js";
 import { type Bounds, boundsOf, boundsToDelete, type RangeToDelete } from "./ranges.js";
@@ -43,8 +44,11 @@ interface Operations {
   put: Expiry &
     Previous &
     FormerVector & { key: Key; value: unknown; vector?: Vectors | null | undefined };
-  /** `value` is a JSON Merge Patch. Result: whether the key was created. */
-  patch: { key: Key; value: object; vector?: Vectors | undefined };
+  /**
+   * Result: whether the key was created. A JSON Patch takes no `vector`, and if it fails, the whole transaction throws
+   * `Conflict`.
+   */
+  patch: { key: Key; value: Patch; vector?: Vectors | undefined };
   /** Result: the sum. */
   incr: Expiry & { key: Key; by?: Int64 };
   /** Result: whether the key exists. */
@@ -183,6 +187,14 @@ export function touchInJson(touch: Operations["touch"]): object {
   return { key: keyInJson(touch.key), ...expiryOf(touch) };
 }
 
+function patchInJson({ key, value, vector }: Operations["patch"]): object {
+  const text = patchText(value);
+  const members = { key: keyInJson(key), ...(vector && vectorsInJson(vector)) };
+  return isJsonPatch(text)
+    ? { json_patch: { ...members, value: new Verbatim(text) } }
+    : { patch: { ...members, value: base64Of(text) } };
+}
+
 function operationInJson(one: Operation): object {
   const [first, ...others] = Object.entries(one);
   if (!first || others.length > 0 || !Object.hasOwn(MEMBERS, first[0]))
@@ -190,10 +202,7 @@ function operationInJson(one: Operation): object {
   checkNames(first[1], ...MEMBERS[first[0] as keyof Operations]);
   if ("get" in one) return { get: { key: keyInJson(one.get.key) } };
   if ("put" in one) return { put: putInJson(one.put) };
-  if ("patch" in one) {
-    const { key, value, vector } = one.patch;
-    return { patch: { key: keyInJson(key), value: base64Of(mergePatch(value)), ...(vector && vectorsInJson(vector)) } };
-  }
+  if ("patch" in one) return patchInJson(one.patch);
   if ("incr" in one) return { incr: incrInJson(one.incr) };
   if ("touch" in one) return { touch: touchInJson(one.touch) };
   if ("delete" in one) return { delete: { key: keyInJson(one.delete.key), previous: flag(one.delete.previous) } };
@@ -215,6 +224,7 @@ function resultOf(wrapped: Record<string, unknown> | undefined, asked: Operation
   const shown = Object.values(wrapped ?? {})[0];
   if (shown === undefined) throw new ServerError("a node sent an invalid result");
   if ("txn" in asked) return branchResult(shown as WireBranch, asked.txn);
+  if (wrapped?.json_patch) return false; // It never creates the key.
   if ("get" in asked) return shown === null ? undefined : itemOf(shown as WireItem);
   if ("range" in asked) {
     const { items, more, count } = shown as { items: WireItem[]; more: boolean; count?: number };

@@ -24,7 +24,7 @@ export interface Where extends CallOptions, Pick<SearchParameters, "collection" 
 export interface WhereResult {
   matched: number;
   changed: number;
-  /** Matches that were left alone, because others kept writing them. */
+  /** Matches that were left alone, because others kept writing them, or because a JSON Patch failed on them. */
   conflicts: number;
   /** Matches that were left alone, because they are no JSON objects. */
   skipped: number;

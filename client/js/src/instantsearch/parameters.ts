@@ -11,8 +11,8 @@ import type { Warn } from "./warnings.js";
 
 /** Limits of the nodes. */
 export const REACHABLE_HITS = 10_000;
-export const FACET_VALUES_MAX = 1000;
 export const FACETS_MAX = 16;
+const FACET_VALUES_MAX = 1000;
 const PAGE_HITS_MAX = 1000;
 
 export interface IndexOptions extends SearchParameters {
@@ -107,9 +107,7 @@ function searchOf({ indexName, params }: Asked, { options, warn, facets }: Conte
     filter: filter.length > 0 ? filter : undefined,
     facets: [...new Set([params.facets ?? []].flat())].map((field) => ({ field, limit })),
     offset,
-    // Nodes refuse a limit of 0, with which InstantSearch asks for counts.
-    limit: Math.max(1, Math.min(hitsPerPage, PAGE_HITS_MAX, REACHABLE_HITS - offset)),
-    ...(hitsPerPage === 0 && { values: false, highlights: false }),
+    limit: Math.min(hitsPerPage, PAGE_HITS_MAX, REACHABLE_HITS - offset),
   };
 }
 

@@ -1,8 +1,10 @@
 // Translates the result of a search into what InstantSearch expects.
 
-import type { FacetValue, SearchResult } from "../search.js";
+import type { FacetValue } from "../facets.js";
+import { mapValues } from "../json.js";
+import type { SearchResult } from "../search.js";
 import { beginningsIn, highlighted, hitOf, type InstantSearchHit } from "./hits.js";
-import { FACET_VALUES_MAX, facetQueryOf, REACHABLE_HITS } from "./parameters.js";
+import { facetQueryOf, REACHABLE_HITS } from "./parameters.js";
 import { type Asked, pageOf } from "./requests.js";
 
 export interface InstantSearchResult<T = InstantSearchHit> {
@@ -15,7 +17,7 @@ export interface InstantSearchResult<T = InstantSearchHit> {
   nbPages: number;
   hitsPerPage: number;
   facets: Record<string, Record<string, number>>;
-  facets_stats: Record<string, { min: number; max: number }>;
+  facets_stats: Record<string, { min: number; max: number; sum: number; avg: number }>;
   exhaustiveNbHits: boolean;
   exhaustiveFacetsCount: boolean;
   processingTimeMS: number;
@@ -33,10 +35,6 @@ function countsOf(values: FacetValue[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const { value, count } of values) counts.set(String(value), count + (counts.get(String(value)) ?? 0));
   return counts;
-}
-
-function mapValues<From, To>(record: Record<string, From>, change: (value: From) => To): Record<string, To> {
-  return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }
 
 export function resultOf<T>(
@@ -57,8 +55,14 @@ export function resultOf<T>(
     nbPages: hitsPerPage === 0 ? 0 : Math.ceil(reachable / hitsPerPage),
     hitsPerPage,
     facets: mapValues(found.facets, (values) => Object.fromEntries(countsOf(values))),
-    facets_stats: mapValues(found.facetStats, ({ min, max }) => ({ min: Number(min), max: Number(max) })),
+    facets_stats: mapValues(found.facetStats, ({ min, max, sum, avg }) => ({
+      min: Number(min),
+      max: Number(max),
+      sum: Number(sum),
+      avg,
+    })),
     exhaustiveNbHits: !found.countsCut,
+    // It says whether the counts are exact, which they are also where `maxValuesPerFacet` cuts the list.
     exhaustiveFacetsCount: !found.countsCut,
     processingTimeMS: Math.ceil(found.tookMs),
   };
@@ -76,6 +80,6 @@ export function facetResultOf(request: Asked, found: SearchResult): FacetSearchR
         count,
         highlighted: highlighted(value, beginningsIn(value, typed), params).value,
       })),
-    exhaustiveFacetsCount: values.length < FACET_VALUES_MAX && !found.countsCut,
+    exhaustiveFacetsCount: Object.keys(found.facetsCut).length === 0 && !found.countsCut,
   };
 }

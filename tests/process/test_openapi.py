@@ -17,6 +17,8 @@ SETTINGS = {
     "storage": {"history_keep_time": "1s", "history_keep_revisions": 20, "reserve_bytes": "1MiB"},
 }
 BINARY = {"base64": "/wA="}
+JSON_PATCH = {"Content-Type": "application/json-patch+json"}
+INCR = [{"op": "incr", "path": "/a", "value": 1}]
 
 
 class Api:
@@ -68,6 +70,9 @@ def keys(api):
             api(at("PATCH", "patched"), {"a": 1, "b": None}, status)
         api(at("PATCH", "patched"), {}, 412, {"If-None-Match": "*"})
         api(at("PATCH", "patched"), b"{}", 415)
+        api(at("PATCH", "patched"), INCR, 200, JSON_PATCH)
+        api(at("PATCH", "absent"), INCR, 404, JSON_PATCH)
+        api(at("PATCH", "patched"), [{"op": "test", "path": "/a", "value": 0}], 409, JSON_PATCH)
         api(at("PUT", "large"), bytes(70_000), 413)
         api(at("PUT", "text"), b"x", 415, {"Content-Encoding": "gzip"})
         api(at("PUT", "text", "lease=404"), b"x", 409)
@@ -103,6 +108,7 @@ def transactions(api):
     rich = [{"put": {"key": "null", "value": 1, "previous": True}}, {"range": {"limit": 1, "count": True}},
             {"delete": {"key": "null", "previous": True}}]
     operations += [*rich, {"patch": {"key": "patched", "value": {"a": 1}}}, {"txn": {"success": rich}}]
+    operations.append({"json_patch": {"key": "patched", "value": INCR}})
     api("POST /v1/txn", {"compare": [{"key": "count", "target": "exists", "op": "==", "value": True}],
                          "success": operations})
 
@@ -126,9 +132,13 @@ def searches(api):
     api("POST /v1/bulk", {"items": items})
     page = api("GET /v1/search?q=runnign+shoes&facets=title,size,new&paged=true&limit=2").json()
     assert page["corrections"] and page["facets"]
+    facets = [{"field": "size", "by": [1], "stats": ["size", "title"]}, {"field": "title", "sort": "sum(size):desc"}]
+    assert api("POST /v1/search", {"limit": 0, "facets": facets}).json()["facets"]["size"][0]["value"] is None
+    assert api("GET /v1/search?facets=size:1&paged=true&snapshot=false").json()["facets_cut"]
     api("GET /v1/search?q=shoes&explain=true")
     assert api("GET /v1/search?q=shoes&distinct=title&group_size=2").json()["hits"][0]["group_hits"]
     api("POST /v1/search/patch", {"prefix": "shoe", "filter": "size=2", "patch": {"new": False}})
+    api("POST /v1/search/patch", {"prefix": "shoe", "filter": "size=1", "patch": INCR})
     api("POST /v1/search/delete", {"prefix": "shoe", "filter": "new=false", "dry_run": True})
     searches = [{"q": "shoes", "highlights": "html", "select": ["title"]}, {"distinct": "size"}]
     api("POST /v1/searches", {"searches": searches})

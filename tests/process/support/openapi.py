@@ -85,7 +85,8 @@ class Description:
         sent |= headers.keys() - {"Accept", "Authorization", "Content-Type", "Host"}
         assert sent <= described, f"{method} {target}: {sent - described} is not described"
         if document is not None:
-            self.validate(document, self.resolve(operation["requestBody"])["content"]["application/json"]["schema"])
+            content = self.resolve(operation["requestBody"])["content"]
+            self.validate(document, content[headers.get("Content-Type", "application/json")]["schema"])
 
     def check_answer(self, method: str, target: str, answer: Answer, schema_name: Optional[str] = None) -> None:
         """`schema_name`: which one it must be, where a stored JSON value could stand too, and so anything."""

@@ -44,10 +44,7 @@ interface Operations {
   put: Expiry &
     Previous &
     FormerVector & { key: Key; value: unknown; vector?: Vectors | null | undefined };
-  /**
-   * Result: whether the key was created. A JSON Patch takes no `vector`, and if it fails, the whole transaction throws
-   * `Conflict`.
-   */
+  /** Result: whether the key was created. If a JSON Patch fails, the whole transaction throws `Conflict`. */
   patch: { key: Key; value: Patch; vector?: Vectors | undefined };
   /** Result: the sum. */
   incr: Expiry & { key: Key; by?: Int64 };

@@ -26,11 +26,12 @@ from .errors import (
     Unauthenticated,
     Unavailable,
 )
+from .facets import Facet, FacetQuery, FacetRange, FacetStats, FacetValue
 from .leasing import LeaseStatus
 from .listings import Directory, Version
 from .protocol import Item, VectorItem
-from .search import Correction, FacetRange, FacetValue, Highlight, Hit, Passage, SearchResult, quoted
-from .search_options import Box, FacetQuery, Near
+from .search import Correction, Highlight, Hit, Passage, SearchResult, quoted
+from .search_options import Box, Near
 from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
 from .values import key_text
 from .where import WhereResult
@@ -51,8 +52,10 @@ __all__ = [
     "DeleteRange",
     "Directory",
     "Event",
+    "Facet",
     "FacetQuery",
     "FacetRange",
+    "FacetStats",
     "FacetValue",
     "Forbidden",
     "Get",

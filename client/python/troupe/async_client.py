@@ -147,11 +147,16 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         answer = await self._transport.call(protocol.delete_range(prefix, start, end, all))
         return int(protocol.field(protocol.json_in(answer), "deleted"))
 
-    async def patch(self, key: Key, changes: Dict[str, Any], *, if_revision: Optional[int] = None, if_absent: bool = False) -> int:
-        """Changes members of a JSON value, atomically, by a JSON Merge Patch (RFC 7396). Returns the revision.
+    async def patch(self, key: Key, changes: protocol.Changes, *, if_revision: Optional[int] = None, if_absent: bool = False) -> int:
+        """Changes a JSON value atomically, and returns the revision. The key keeps its TTL or lease, and a client's vector.
 
-        None removes a member, a dict is merged, and anything else replaces it. An absent key is created; otherwise the key keeps
-        its TTL or lease, and a client's vector. The conditions are those of ``set``. Raises Conflict if the value is no JSON.
+        A dict is a JSON Merge Patch (RFC 7396): None removes a member, a dict is merged, and anything else replaces it.
+        An absent key is created.
+
+        A list is a JSON Patch (RFC 6902), which also has ``{"op": "incr", "path": "/n", "value": 1}``. It raises NotFound
+        for an absent key, and Conflict if a "test" fails or a path does not fit.
+
+        The conditions are those of ``set``. Raises Conflict if the value is no JSON.
         """
         return protocol.written_revision(await self._transport.call(protocol.patch(key, changes, if_revision, if_absent)))
 

@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from typing import Any, AsyncIterator, Dict, Iterable, List, Literal, Mapping, Optional, Sequence, Union
+from typing import Any, AsyncIterator, Iterable, List, Literal, Mapping, Optional, Sequence, Union
 
 from . import collection, protocol, search, where
 from .async_client_base import AsyncClientBase
 from .collection import Collection, Keep, Rule, Setting
 from .ends import Duration
 from .errors import InvalidRequest, TroupeError
+from .facets import AnyFacet
 from .guesses import with_keyword_hints
 from .retries import Memory, Request
-from .search import Facet, SearchResult
+from .search import SearchResult
 from .search_options import Box, Near
-from .values import Key, decode, encode
+from .values import Key, stored_form
 from .vectors import Vector
 from .where import WhereResult
 
@@ -34,7 +35,7 @@ class AsyncSearchMethods(AsyncClientBase):
         prefix: Optional[Key] = None,
         filter: Optional[str] = None,
         fields: Optional[Sequence[str]] = None,
-        facets: Optional[Sequence[Facet]] = None,
+        facets: Optional[Sequence[AnyFacet]] = None,
         vector: Optional[Vector] = None,
         consistency: str = "linearizable",
         min_revision: Optional[int] = None,
@@ -66,6 +67,7 @@ class AsyncSearchMethods(AsyncClientBase):
         ef: Optional[int] = None,
         text_fallback: bool = False,
         optional_stop_words: Optional[bool] = None,
+        snapshot: Optional[bool] = None,
     ) -> SearchResult:
         """Searches values by words (``mode="text"``, the default), by meaning ("semantic") or by both ("hybrid").
 
@@ -82,8 +84,10 @@ class AsyncSearchMethods(AsyncClientBase):
 
         ``min_similarity="auto"`` fits the model. ``near`` and ``box`` find values by their points, and with ``near``
         ``sort="@distance"`` puts the nearest first. ``boost`` multiplies scores: ["in_stock=true^2", "sold^1.5"].
-        ``collation`` is the language in whose alphabetical order strings are sorted. A ``FacetQuery`` among ``facets``
-        searches the values of a field.
+        ``collation`` is the language in whose alphabetical order strings are sorted.
+
+        Among ``facets``, a ``Facet`` counts buckets and computes statistics, and a ``FacetQuery`` searches the values
+        of a field. With ``limit=0`` the result has only the total and the facets.
 
         The boosts "published~30d^2" and "@distance~5km^2" prefer what is new or near. With ``distinct``, ``group_size``
         returns so many hits of each group. ``relevant_after_filter`` is ``relevant`` among what passes the filter.
@@ -95,26 +99,17 @@ class AsyncSearchMethods(AsyncClientBase):
 
         ``timeout`` is the time that a node waits for its index to reach the requested revision; by default
         half the time that the client gives to one node, so that it can try the others, too. With ``paged`` the result
-        has a ``cursor`` for the next page. Only the node that created a cursor accepts it, so use ``search_pages``,
-        or a client with a single node.
+        has a ``cursor`` for the next page. ``search_pages`` explains ``snapshot``, and keeps to the node that has one.
 
         May also raise BadSearch, IndexBehind and CursorGone.
         """
+        # This comes first, while the arguments are the only local names. So the signature is their only list.
+        arguments = dict(locals())
+        del arguments["self"], arguments["timeout"]
         if mode is None:
-            mode = "text" if like is None else "semantic"
+            arguments["mode"] = "text" if like is None else "semantic"
         wait = search.wait_of(timeout, self._settings)
-        body = search.body_of(
-            wait, prefix=prefix, fields=fields, facets=facets, vector=vector, wait_vectors=wait_vectors,
-            collection=collection, distinct=distinct, select=select, relevant=relevant, fill=fill,
-            q=q, mode=mode, syntax=syntax, typos=bool(typos), as_you_type=as_you_type, sort=sort, limit=limit,
-            offset=offset, filter=filter, consistency=consistency, min_revision=min_revision,
-            explain=explain, values=values, highlights=highlights, text_weight=text_weight, vector_weight=vector_weight,
-            min_similarity=min_similarity, paged=paged, cursor=cursor,
-            near=near, box=box, boost=boost, collation=collation, group_size=group_size,
-            relevant_after_filter=relevant_after_filter or None, passages=passages, like=like, keys=keys, ef=ef,
-            include_vectors=include_vectors or None, text_fallback=text_fallback or None,
-            optional_stop_words=optional_stop_words,
-        )  # fmt: skip
+        body = search.body_of(wait, **arguments)
         request = protocol.post("/v1/search", body, write=False, waits=wait)
         answer = await self._transport.call(request)
         return search.result_of(protocol.json_in(answer))
@@ -124,14 +119,18 @@ class AsyncSearchMethods(AsyncClientBase):
     ) -> AsyncIterator[SearchResult]:
         """Iterates over the pages of a search, with up to ``limit`` hits each. Takes the arguments of ``search``.
 
-        They show the results of the first request. Raises BadSearch after 10,000 hits if there are more, and CursorGone
-        if the node that has them is lost, or was not asked for a minute.
+        The first 10,000 hits are a snapshot, which one node keeps. Raises CursorGone if that node is lost, or was not
+        asked for a minute, and BadSearch if there are more hits.
+
+        A text search without ``distinct`` that has no words or is sorted by fields goes on to its last match, and
+        raises CursorGone only if matches have changed meanwhile. With ``snapshot=False`` it never does, because any
+        node finds each page anew. A value that does not change meanwhile comes exactly once.
         """
         if limit == 0 or options.keys() & {"paged", "cursor"}:
             raise InvalidRequest("search_pages needs a limit above 0, and sets paged and cursor itself")
         wait = search.wait_of(timeout, self._settings)
         body = search.body_of(wait, **{"syntax": "plain", **options}, q=q, limit=limit, paged=True)
-        # Only one node knows the cursor, and other calls may turn the client to another.
+        # Only one node keeps the snapshot, and other calls may turn the client to another.
         memory = Memory(preferred=self._transport.memory.preferred)
         while True:
             request = protocol.post("/v1/search", body, write=False, waits=wait)
@@ -173,31 +172,39 @@ class AsyncSearchMethods(AsyncClientBase):
         prefix: Optional[Key] = None,
         dry_run: bool = False,
         strict: bool = True,
+        until_revision: Optional[int] = None,
     ) -> WhereResult:
         """Deletes the values of a collection or prefix that pass a filter; with ``dry_run`` it only counts them.
 
         It works in batches, however long that takes. After an error, at least its ``done`` values are changed.
         Raises BadSearch for a filter that is empty or looks mistaken, and for keys that are not all indexed.
         Unless ``strict`` is False, it also refuses to match words, and skips values that are no JSON objects.
+        Values that were written after ``until_revision`` are left alone, and count as conflicts.
         """
         return await self._change_where(
-            "/v1/search/delete", strict=strict, filter=filter, collection=collection, prefix=prefix, dry_run=dry_run
+            "/v1/search/delete", strict=strict, until_revision=until_revision,
+            filter=filter, collection=collection, prefix=prefix, dry_run=dry_run,
         )
 
     async def patch_where(
         self,
         filter: str,
-        patch: Dict[str, Any],
+        patch: protocol.Changes,
         *,
         collection: Optional[str] = None,
         prefix: Optional[Key] = None,
         dry_run: bool = False,
         strict: bool = True,
+        until_revision: Optional[int] = None,
     ) -> WhereResult:
-        """As ``delete_where``, but applies a JSON Merge Patch to each value, as ``patch`` does."""
-        patch = decode(*encode(protocol.merge_patch(patch)))  # as ``patch`` would send it
+        """As ``delete_where``, but applies a patch to each value, as ``patch`` does.
+
+        A value on which a JSON Patch fails counts as a conflict. After OutcomeUnknown, repeat a JSON Patch only if both
+        calls have the same ``until_revision``; otherwise some values get it twice.
+        """
+        patch = stored_form(protocol.checked_patch(patch))
         return await self._change_where(
-            "/v1/search/patch", strict=strict,
+            "/v1/search/patch", strict=strict, until_revision=until_revision,
             filter=filter, patch=patch, collection=collection, prefix=prefix, dry_run=dry_run,
         )
 

@@ -54,7 +54,7 @@ class TooLarge(InvalidRequest):
 
 
 class NotFound(TroupeError):
-    """The resource does not exist. ``get`` never raises this for a missing key; it returns the default."""
+    """The resource does not exist. For an absent key only a JSON Patch raises this; ``get`` returns the default."""
 
 
 class Conflict(TroupeError):
@@ -79,7 +79,7 @@ class NotAcquired(TroupeError):
 
 
 class CursorGone(TroupeError):
-    """The node does not have the results of this cursor any more, or another node created it; search again."""
+    """The node does not have the results of this cursor, and cannot find the same ones again; search again."""
 
 
 class Unavailable(TroupeError):

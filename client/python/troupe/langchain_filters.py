@@ -19,7 +19,7 @@ from typing import Any
 
 from .errors import InvalidRequest
 from .search import quoted
-from .values import encode
+from .values import stored_form
 
 _ORDERS = {
     "$gt": (">", operator.gt), "$gte": (">=", operator.ge), "$lt": ("<", operator.lt), "$lte": ("<=", operator.le),
@@ -85,14 +85,14 @@ def _condition(field: str, name: str, given: Any) -> Filter:
     if name in _ORDERS:
         return _ordered(field, name, given)
     if name == "$eq":
-        return _equal(field, _stored(given))
+        return _equal(field, stored_form(given))
     if name not in ("$in", "$and", "$or"):
         known = ", ".join(["$eq", "$in", *_NEGATIONS, *_ORDERS, "$and", "$or"])
         raise InvalidRequest(f"filters have no operator {name}; they have {known}")
     if not isinstance(given, (list, tuple, set, frozenset)):
         raise InvalidRequest(f"$in, $nin, $and and $or take a list, not {given!r}")
     if name == "$in":
-        return _one_of(field, [_stored(one) for one in given])
+        return _one_of(field, [stored_form(one) for one in given])
     if not given:
         raise InvalidRequest(f"{name} needs at least one filter")
     return (_all_of if name == "$and" else _any_of)([filter_of(one, field) for one in given])
@@ -101,7 +101,7 @@ def _condition(field: str, name: str, given: Any) -> Filter:
 def _ordered(field: str, name: str, given: Any) -> Filter:
     if given in (math.inf, -math.inf):  # a common way to leave a bound open, which JSON lacks
         given = math.copysign(sys.float_info.max, given)
-    (sign, holds), stored = _ORDERS[name], _stored(given)
+    (sign, holds), stored = _ORDERS[name], stored_form(given)
     if (bound := _rank(stored)) is None:
         raise InvalidRequest(f"{name} compares {field} with a number or a time, but not with {given!r}")
     kind, limit = bound
@@ -161,11 +161,6 @@ def _typed_equality(field: str, scalars: Sequence[Any]) -> str:
     if strings or not ways:
         ways.append(_listed(field, strings))
     return " OR ".join(ways)
-
-
-def _stored(given: Any) -> Any:
-    """The form that it has in a value."""
-    return json.loads(encode([given])[1])[0]
 
 
 def _is_comparable(stored: Any) -> bool:

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import heapq
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from .client import DatabaseClient
 from .errors import Compacted, Conflict, InvalidRequest
 from .langchain_filters import Filter
 from .protocol import Item
-from .search import Hit, SearchResult
+from .search import Hit
 from .values import whole_number
 
-RESULTS_MAX = 10_000  #: that one search reaches, and also the most ``keys`` that it takes
+RESULTS_MAX = 10_000  #: that an offset reaches, and also the most ``keys`` that it takes
 _PAGE_MAX = 1000
 _QUERY_BYTES_MAX = 8192
 
@@ -76,21 +76,25 @@ class Index:
 
     def passing(self, prefix: str, filter: Filter) -> Iterable[Hit | Item]:
         """Returns all values with this prefix that pass, however many they are, and also those that are not indexed."""
-        if self.finds_all(prefix) and (total := self._counted(prefix, filter.query).total) <= RESULTS_MAX:
-            hits = self._pages(None, "text", RESULTS_MAX, 0, prefix=prefix, filter=filter.query) if total else []
-            return [hit for hit in hits if filter.passes(hit.value)]
+        if self.finds_all(prefix):
+            return self.indexed_passing(prefix, filter)
         return (item for item in self._db.scan(prefix, items=True) if filter.passes(item.value))
+
+    def indexed_passing(self, prefix: str, filter: Filter, sort: str | None = None) -> Iterator[Hit]:
+        """Returns the indexed values with this prefix that pass. Reads only as many pages as the caller consumes."""
+        pages = self._db.search_pages(
+            collection=self._name, prefix=prefix, filter=filter.query, sort=sort, limit=_PAGE_MAX, snapshot=False,
+            highlights=False,
+        )
+        return (hit for page in pages for hit in page if filter.passes(hit.value))
 
     def finds_all(self, prefix: str, filter: str | None = None) -> bool:
         """Whether a search with this filter finds every key with the prefix."""
-        found = self._counted(prefix, filter)
+        found = self._db.search(prefix=prefix, filter=filter, limit=0)
         try:
             return found.total == self._db.count(prefix, revision=found.indexed_revision)
         except Compacted:
             return False
-
-    def _counted(self, prefix: str, filter: str | None) -> SearchResult:
-        return self._db.search(prefix=prefix, filter=filter, limit=1, values=False)
 
     def _pages(self, query: str | None, mode: str, limit: int, offset: int, **options: Any) -> list[Hit]:
         hits: dict[str, Hit] = {}  # by key, since a write between two pages can repeat one

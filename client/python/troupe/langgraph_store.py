@@ -43,7 +43,7 @@ from .langchain_index import RESULTS_MAX, Index, check_page
 from .langgraph_keys import parts_of, path_of
 from .search import Hit
 from .transactions import Compare, Delete, Put, Touch, Txn
-from .values import decode, encode, key_text
+from .values import encode, key_text, stored_form
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _TIMES = ("created_at", "updated_at")
@@ -165,7 +165,7 @@ class TroupeStore(BaseStore):
         fields = self._fields if op.index is None else op.index
         if not isinstance(fields, (list, tuple)):
             raise InvalidRequest(f"the fields to index must be a list, not {fields!r}")
-        value = decode(*encode([op.value]))[0]  # as it will be stored
+        value = stored_form(op.value)
         if self.embeddings is None and list(fields) == ["$"]:
             return [_plain(value)]
         return list(dict.fromkeys(text for field in fields for text in get_text_at_path(value, field) if text))
@@ -203,9 +203,11 @@ class TroupeStore(BaseStore):
 
     def _newest(self, prefix: str, filter: Filter, limit: int, offset: int) -> Sequence[Hit | protocol.Item]:
         """Lets the node sort if it has indexed all keys as items, and otherwise reads all that pass the filter."""
-        is_reached = filter.is_exact and offset + limit <= RESULTS_MAX
-        if is_reached and self._index.finds_all(prefix, "has:value created_at>0 updated_at>0"):
-            return self._index.search(None, "text", limit, offset, prefix=prefix, filter=filter, sort="updated_at:desc")
+        if self._index.finds_all(prefix, "has:value created_at>0 updated_at>0"):
+            order = "updated_at:desc"
+            if filter.is_exact and offset + limit <= RESULTS_MAX:
+                return self._index.search(None, "text", limit, offset, prefix=prefix, filter=filter, sort=order)
+            return [*itertools.islice(self._index.indexed_passing(prefix, filter, order), offset, offset + limit)]
         items = (one for one in self._index.passing(prefix, filter) if _is_item(one.value))
         return heapq.nsmallest(offset + limit, items, lambda one: (-one.value["updated_at"], one.key))[offset:]
 

@@ -6,7 +6,7 @@ import json
 from dataclasses import dataclass
 from datetime import datetime
 from json.encoder import encode_basestring as json_string
-from typing import Any, Dict, List, Mapping, Optional, Sequence
+from typing import Any, Dict, List, Mapping, Optional, Sequence, Union
 from urllib.parse import quote, urlencode
 
 from . import values
@@ -17,6 +17,9 @@ from .retries import Request
 from .values import JSON, Key, whole_number
 from .vectors import Vectors, vectors_in_json
 from .write_warnings import log_warnings
+
+#: A dict is a JSON Merge Patch, and a list of operations a JSON Patch.
+Changes = Union[Dict[str, Any], Sequence[Dict[str, Any]]]
 
 # Bytes of the body at which a batch of a long import ends. Every cluster with default limits takes a larger one.
 _BATCH_BYTES = 1 << 20
@@ -95,15 +98,18 @@ def former_vector(keep: bool, drop: bool) -> Dict[str, str]:
     return {"vector": "keep" if keep else "drop"} if keep or drop else {}
 
 
-def patch(key: Key, changes: Dict[str, Any], if_revision: Optional[int], if_absent: bool) -> Request:
-    headers = {"Content-Type": "application/merge-patch+json", **_conditions(if_revision, if_absent)}
-    return Request("PATCH", _key_path(key), values.encode(merge_patch(changes))[1], headers, write=True)
+def patch(key: Key, changes: Changes, if_revision: Optional[int], if_absent: bool) -> Request:
+    media_type = "application/merge-patch+json" if isinstance(changes, dict) else "application/json-patch+json"
+    headers = {"Content-Type": media_type, **_conditions(if_revision, if_absent)}
+    return Request("PATCH", _key_path(key), values.encode(checked_patch(changes))[1], headers, write=True)
 
 
-def merge_patch(changes: Any) -> Dict[str, Any]:
-    """Refuses all but a dict: anything else, such as the text of json.dumps, would replace the whole value."""
-    if not isinstance(changes, dict):
-        raise InvalidRequest(f"a patch is a dict, and not {type(changes).__name__}; set() replaces a whole value")
+def checked_patch(changes: Any) -> Changes:
+    """Refuses all but a dict or a list: anything else, such as the text of json.dumps, would replace the whole value."""
+    if not isinstance(changes, (dict, list, tuple)):
+        raise InvalidRequest(
+            f"a patch is a dict, or a list of operations, and not {type(changes).__name__}; set() replaces a whole value"
+        )
     return changes
 
 

@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import html
-import numbers
 from dataclasses import dataclass, field
-from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, TypeVar, Union
+from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, TypeVar
 
 from . import values
 from .ends import Duration, seconds
 from .errors import InvalidRequest, ServerError
+from .facets import FacetRange, FacetValue, entry_of, facet_in_json, range_of
 from .retries import attempt_limit
-from .search_options import Box, FacetQuery, Near, members_of
+from .search_options import Box, Near, members_of
 from .settings import Settings
 from .vectors import vector_from_json, vectors_in_json
 
-Facet = Union[str, Tuple[str, int], FacetQuery]
 T = TypeVar("T")
 
 # Longest time that a node waits for its index.
@@ -77,23 +76,6 @@ class Hit:
 
 
 @dataclass(frozen=True)
-class FacetValue:
-    """A value of a JSON field, and how many of the values found have it."""
-
-    value: Union[str, int, float, bool]
-    count: int
-    filter: str  #: finds them: add it to the ``filter`` of the search
-
-
-@dataclass(frozen=True)
-class FacetRange:
-    """The least and the greatest number that the values found have in a field."""
-
-    min: float
-    max: float
-
-
-@dataclass(frozen=True)
 class Correction:
     """A word of the query that no value has, and the words that were searched instead."""
 
@@ -110,7 +92,8 @@ class SearchResult:
     indexed_revision: int  #: the text index contains every write up to this revision
     vector_revision: int  #: every value up to this revision has been embedded, or could not be
     took_ms: float
-    facets: Dict[str, Tuple[FacetValue, ...]] = field(default_factory=dict)  #: by field, the most frequent values first
+    #: By field. Buckets ascend. Of values the most frequent come first, unless the facet has a ``sort``.
+    facets: Dict[str, Tuple[FacetValue, ...]] = field(default_factory=dict)
     cursor: Optional[str] = None  #: for the next page, with ``paged``; None on the last page
     corrections: Tuple[Correction, ...] = ()
     warnings: Tuple[str, ...] = ()  #: about fields that the search names and no value has
@@ -118,6 +101,8 @@ class SearchResult:
     counts_cut: bool = False  #: more values are similar enough than ``total`` and the facets count
     text_fallback: bool = False  #: the model was unavailable, so only words were searched
     plan: Tuple[Dict[str, Any], ...] = ()  #: the steps that answered the prefix and the filter, with ``explain``
+    #: For each facet that its limit has cut, the number of entries that there are.
+    facets_cut: Dict[str, int] = field(default_factory=dict)
 
     def __iter__(self) -> Iterator[Hit]:
         return iter(self.hits)
@@ -142,10 +127,16 @@ def wait_of(timeout: Optional[Duration], settings: Settings) -> float:
 
 
 def body_of(wait: Optional[float], **members: Any) -> Dict[str, Any]:
-    """The body of POST /v1/search, from the arguments of ``search``. Those that are None are left out."""
+    """The body of POST /v1/search, from the arguments of ``search``. Those that are None are left out.
+
+    An argument needs a line here only if JSON has it under another name or in another form.
+    """
     body = {name: value for name, value in members.items() if value is not None}
     if wait is not None:
         body["timeout"] = f"{round(wait * 1000)}ms"
+    for name in ("relevant_after_filter", "include_vectors", "text_fallback"):
+        if not body.get(name):
+            body.pop(name, None)
     if "typos" in body:
         body["typos"] = "auto" if body["typos"] else "0"
     if "prefix" in body:
@@ -157,7 +148,7 @@ def body_of(wait: Optional[float], **members: Any) -> Dict[str, Any]:
         if isinstance(body.get(name), (Near, Box)):
             body[name] = members_of(body[name])
     if "facets" in body:
-        body["facets"] = _facet_body(body["facets"])
+        body["facets"] = [facet_in_json(one) for one in _list_of("facets", body["facets"])]
     if "vector" in body:
         body.update(vectors_in_json(body["vector"]))
         if "further_vectors" in body:
@@ -180,17 +171,6 @@ def bodies_of(searches: Sequence[Mapping[str, Any]]) -> List[Dict[str, Any]]:
     return [body_of(None, **{"syntax": "plain", **one}) for one in searches]
 
 
-def _facet_body(facets: Sequence[Facet]) -> List[Dict[str, Any]]:
-    out = []
-    for facet in _list_of("facets", facets):
-        if isinstance(facet, FacetQuery):
-            out.append(members_of(facet))
-            continue
-        name, limit = (facet, None) if isinstance(facet, str) else _pair(facet)
-        out.append({"field": name} if limit is None else {"field": name, "limit": limit})
-    return out
-
-
 def result_of(parsed: Dict[str, Any]) -> SearchResult:
     """Converts a node's answer. Raises ServerError when it is not a search result."""
     try:
@@ -200,17 +180,15 @@ def result_of(parsed: Dict[str, Any]) -> SearchResult:
             indexed_revision=int(parsed["indexed_revision"]),
             vector_revision=int(parsed["vector_revision"]),
             took_ms=float(parsed["took_ms"]),
-            facets={
-                name: tuple(FacetValue(one["value"], int(one["count"]), str(one["filter"])) for one in counts)
-                for name, counts in parsed.get("facets", {}).items()
-            },
+            facets={name: tuple(map(entry_of, entries)) for name, entries in parsed.get("facets", {}).items()},
+            facets_cut=dict(parsed.get("facets_cut", {})),
             counts_cut=bool(parsed.get("counts_cut", False)),
             text_fallback=bool(parsed.get("text_fallback", False)),
             plan=tuple(parsed.get("plan", ())),
             cursor=parsed.get("cursor"),
             corrections=tuple(Correction(one["word"], tuple(one["meant"])) for one in parsed.get("corrections", ())),
             warnings=tuple(str(one) for one in parsed.get("warnings", ())),
-            facet_stats={name: FacetRange(one["min"], one["max"]) for name, one in parsed.get("facet_stats", {}).items()},
+            facet_stats={name: range_of(one) for name, one in parsed.get("facet_stats", {}).items()},
         )
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         raise ServerError(f"a node sent an invalid search result: {error!r}") from error
@@ -260,13 +238,3 @@ def _list_of(name: str, given: Sequence[T]) -> Sequence[T]:
     if isinstance(given, (str, bytes)):
         raise InvalidRequest(f"{name} must be a list, not a string")
     return given
-
-
-def _pair(facet: Any) -> Tuple[str, int]:
-    try:
-        name, limit = facet
-    except (TypeError, ValueError):
-        raise InvalidRequest("a facet is a field, or a field and how many values of it") from None
-    if not isinstance(name, str) or not isinstance(limit, numbers.Integral):
-        raise InvalidRequest("a facet is a field, or a field and how many values of it")
-    return name, int(limit)

@@ -1,4 +1,4 @@
-"""Arguments of a search that have several parts: places, and the search in the values of a facet."""
+"""Arguments of a search that have several parts, such as places."""
 
 from __future__ import annotations
 
@@ -27,14 +27,6 @@ class Box:
     field: Optional[str] = None  #: by default the first of the collection's ``geo``
 
 
-@dataclasses.dataclass(frozen=True)
-class FacetQuery:
-    """A facet with only those values in which each word of ``query`` begins a word."""
-
-    field: str
-    query: str
-    limit: Optional[int] = None
-
-
-def members_of(option: Union[Near, Box, FacetQuery]) -> Dict[str, Any]:
+def members_of(option: Any) -> Dict[str, Any]:
+    """Returns the members of such a dataclass that are not None."""
     return {name: value for name, value in dataclasses.asdict(option).items() if value is not None}

@@ -11,7 +11,7 @@ from . import previous, values
 from .ends import Duration, end_of
 from .errors import InvalidRequest, ServerError
 from .http1 import Answer
-from .protocol import Item, bounds_to_delete, embed_query, field, former_vector, item_of, json_in, merge_patch, post
+from .protocol import Changes, Item, bounds_to_delete, checked_patch, embed_query, field, former_vector, item_of, json_in, post
 from .retries import Request
 from .values import Key, whole_number
 from .vectors import Vectors, vectors_in_json
@@ -98,10 +98,13 @@ class Touch:
 
 @dataclass(frozen=True)
 class Patch:
-    """Changes a JSON value, as ``patch`` of the client does. Its result says whether the key was absent before."""
+    """Changes a JSON value, as ``patch`` of the client does. Its result says whether the key was absent before.
+
+    If a JSON Patch fails, the whole transaction raises Conflict.
+    """
 
     key: Key
-    changes: Dict[str, Any]
+    changes: Changes
     vector: Optional[Vectors] = None  #: replaces the one that the value has
 
 
@@ -214,6 +217,13 @@ def _vector(one: Union[Put, Patch]) -> Dict[str, Any]:
     return {} if one.vector is None else vectors_in_json(one.vector, f"the vector of {one.key!r}")
 
 
+def _patch(one: Patch) -> Dict[str, Any]:
+    members = {"key": values.key_in_json(one.key), **_vector(one)}
+    if isinstance(checked_patch(one.changes), dict):
+        return {"patch": {**members, "value": values.bulk_item(one.key, one.changes)["value"]}}
+    return {"json_patch": {**members, "value": values.stored_form(one.changes)}}
+
+
 def _operation(one: Operation) -> Dict[str, Any]:
     if isinstance(one, Put):
         former = former_vector(one.keep_vector, one.drop_vector)
@@ -232,8 +242,7 @@ def _operation(one: Operation) -> Dict[str, Any]:
     if isinstance(one, Touch):
         return {"touch": {"key": values.key_in_json(one.key), **end_of(one.ttl, one.lease)}}
     if isinstance(one, Patch):
-        item = values.bulk_item(one.key, merge_patch(one.changes))
-        return {"patch": {"key": item["key"], "value": item["value"], **_vector(one)}}
+        return _patch(one)
     if isinstance(one, Range):
         return {"range": _range(one)}
     if isinstance(one, Txn):
@@ -269,6 +278,8 @@ def _result(one: Dict[str, Any], asked: Operation, revision: int) -> Any:
         return None  # the user may not read the key
     if "get" in one:
         return None if one["get"] is None else item_of(one["get"])
+    if "json_patch" in one:
+        return False  # It never creates the key.
     if "patch" in one:
         return field(one["patch"], "created")
     for name, member in (("put", "created"), ("delete", "deleted"), ("delete_range", "deleted"), ("incr", "value"), ("touch", "found")):

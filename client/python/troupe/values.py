@@ -51,6 +51,11 @@ def decode(media_type: str, body: bytes) -> Any:
     return bytes(body)
 
 
+def stored_form(value: Any) -> Any:
+    """Returns a JSON value as a get would return it, in only the types of JSON."""
+    return json.loads(encode([value])[1])[0]
+
+
 def bulk_item(key: Key, value: Any) -> Dict[str, Any]:
     """One item of POST /v1/bulk, or a put of POST /v1/txn.
 

@@ -22,7 +22,8 @@ class WhereResult:
 
     matched: int = 0
     changed: int = 0
-    conflicts: int = 0  #: matches that were left alone, because others kept writing them
+    #: Matches that were left alone, because others kept writing them, or because a JSON Patch failed on them.
+    conflicts: int = 0
     skipped: int = 0  #: matches that were left alone, because they are no JSON objects
     revision: int = 0  #: all changes have at most this one
     #: A dry run names the first keys that it would change.

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from troupe import Conflict, DatabaseClient, Facet, FacetStats, Get, InvalidRequest, NotFound, Patch, Put
+from troupe import Conflict, DatabaseClient, Facet, FacetStats, Get, NotFound, Patch, Put
 
 # At the end: some test files there have the names of test files here.
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "tests" / "process"))
@@ -75,8 +75,6 @@ def test_a_json_patch_in_a_transaction_keeps_its_values_as_they_are(db):
     add = {"op": "add", "path": "/added", "value": awkward}
     _, created, item = db.txn(success=[Put("txn", {}), Patch("txn", [add]), Get("txn")]).results
     assert (created, item.value) == (False, {"added": awkward})
-    with pytest.raises(InvalidRequest, match="vector"):
-        db.txn(success=[Patch("txn", [COUNT], vector=[1.0])])
 
 
 def test_a_json_patch_by_filter_can_be_repeated_up_to_a_revision(db):

@@ -23,7 +23,8 @@ def _race(options: argparse.Namespace, module: str, *arguments: object) -> list[
                    "OMP_WAIT_POLICY": "passive", "OPENBLAS_NUM_THREADS": "1"}
     words = map(str, (options.folder, options.rounds, *arguments))
     subprocess.run([python, "-Bm", f"search_report.{module}", *words], env=environment, check=True)
-    return [Row(**row | {"spread": ()}) for row in json.loads(Path(options.folder, "rows.json").read_text())]
+    found = json.loads(Path(options.folder, "rows.json").read_text())
+    return [Row(**row | {"spread": tuple(row["spread"])}) for row in found]
 
 
 def rows(options: argparse.Namespace) -> list[Row]:
@@ -33,3 +34,7 @@ def rows(options: argparse.Namespace) -> list[Row]:
 
 def narrow_rows(options: argparse.Namespace) -> list[Row]:
     return [row for name in APPLICATIONS for row in _race(options, "narrow_race", name, *options.records)]
+
+
+def sums_rows(options: argparse.Namespace) -> list[Row]:
+    return _race(options, "sums_race", max(options.records))

@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 29;
+inline constexpr feature_level feature_level_newest = 30;
 /// The level of release 0.6.0. A node admits no peer that does not know it, sends at least at this level, and
 /// takes the writes of clients only once it is in force. So only stored data needs conditions on lower
 /// levels.
@@ -87,6 +87,8 @@ inline constexpr feature_level remembered_archive = 26;
 inline constexpr feature_level definition_tags = 27; ///< conditional changes of users, roles and collections
 inline constexpr feature_level search_plans = 28;    ///< in the answers to clients
 inline constexpr feature_level signing_keys = 29;
+inline constexpr feature_level json_patch = 30;
+inline constexpr feature_level aggregations = 30; ///< buckets and statistics, and pages without a snapshot
 
 } // namespace levels
 

@@ -26,7 +26,7 @@ public:
   bool awaits_cluster() const { return cluster_ && !checked_; }
   /// Whether the call cannot be sent before more is known about the node.
   bool must_wait(const open_call& c) const;
-  /// The result of a call that names leases of a former cluster.
+  /// The result of a call that names leases of a former cluster, or of a search that the node is too old for.
   std::optional<call_result> result_without_sending(const open_call& c) const;
   /// Leaves out of a request what belongs to a former cluster.
   void fit(const open_call& c, request& r) const;

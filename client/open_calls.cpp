@@ -43,7 +43,7 @@ constexpr std::int64_t node_timeout_min_ms = 100;
 /// Whether any node can answer soon, so that a slow node may be skipped. A snapshot is made by one node and
 /// takes long; changes of members or of the leader may have to wait for other nodes.
 bool is_for_any_node(const call_body& body) {
-  if (auto* search = std::get_if<search_request>(&body)) return search->cursor.empty();
+  if (auto* search = std::get_if<search_request>(&body)) return !continues_snapshot(*search);
   if (auto* backup = std::get_if<backup_request>(&body)) return !backup->covers;
   return !std::holds_alternative<snapshot_now_request>(body) &&
          !std::holds_alternative<flush_request>(body) && !std::holds_alternative<verify_request>(body) &&
@@ -80,7 +80,7 @@ std::optional<failure> open_calls::add(call_id id, call c, std::int64_t now_ms) 
   bytes_ += *size;
   watches_ += fresh.watches;
   const auto* search = std::get_if<search_request>(&c.body);
-  fresh.bound_to_node = search && !search->cursor.empty();
+  fresh.bound_to_node = search && continues_snapshot(*search);
   // A node that watches, or waits for its model, may answer nothing for half of the time.
   const bool waits = fresh.watches || (search && may_fall_back(*search));
   if (is_for_any_node(c.body))

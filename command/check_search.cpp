@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/floats.hpp"
+#include "command/facet_options.hpp"
 #include "command/limits.hpp"
 #include "command/ranking_options.hpp"
 #include "command/several_searches.hpp"
@@ -43,11 +44,14 @@ problem check_count(const char* part, std::size_t count, std::size_t most) {
 }
 
 problem check_page(const search_request& r) {
-  if (r.limit == 0 || r.limit > limits::search_limit_max)
-    return bad("limit", "must be between 1 and " + std::to_string(limits::search_limit_max));
+  if (r.limit > limits::search_limit_max)
+    return bad("limit", "must be at most " + std::to_string(limits::search_limit_max));
+  if (r.limit == 0 && (r.paged || !r.cursor.empty() || r.matches_from))
+    return bad("limit", "must be at least 1 to turn pages");
+  if (!r.snapshot && !r.paged && r.cursor.empty()) return bad("snapshot", "it needs paged");
   if (r.cursor.empty() && std::uint64_t{r.offset} + r.limit > limits::search_results_max)
     return bad("offset", "offset plus limit must be at most " + std::to_string(limits::search_results_max));
-  return check_length("cursor", r.cursor, limits::search_query_bytes_max);
+  return check_length("cursor", r.cursor, limits::search_cursor_bytes_max);
 }
 
 problem check_weights(const search_request& r) {
@@ -76,8 +80,8 @@ problem check_fields(const search_request& r) {
   for (auto& facet : r.facets) {
     if (auto wrong = check_name("facets", facet.field)) return wrong;
     if (auto wrong = check_length("facets", facet.query, limits::facet_query_bytes_max)) return wrong;
-    if (facet.limit == 0 || facet.limit > limits::facet_values_max)
-      return bad("facets", "each has 1 to " + std::to_string(limits::facet_values_max) + " values");
+    if (auto wrong = check_length("facets", facet.zone, limits::facet_query_bytes_max)) return wrong;
+    if (auto wrong = problem_of(facet); !wrong.empty()) return bad("facets", std::move(wrong));
   }
   return {};
 }
@@ -196,6 +200,7 @@ problem check_one_search(const search_request& r) {
   if (auto wrong = check_weights(r)) return wrong;
   if (auto wrong = check_similarity(r)) return wrong;
   if (auto wrong = check_sort(r)) return wrong;
+  if (!r.snapshot && !is_resumable(r)) return bad("snapshot", "without one, " + std::string{resumable_needs});
   if (auto wrong = check_page_options(r)) return wrong;
   if (auto wrong = check_places_and_ranking(r)) return wrong;
   return check_fields(r);
@@ -222,6 +227,13 @@ bool asks_for_all(const search_request& r) {
 
 bool browses(const search_request& r) {
   return r.vector.empty() && !r.like && asks_for_all(r);
+}
+
+bool is_resumable(const search_request& r) {
+  if (!r.distinct.empty()) return false;
+  if (browses(r)) return true;
+  const auto is_score = [](const sort_key& key) { return key.field == sort_by_score; };
+  return r.mode == search_mode::text && !r.sort.empty() && std::ranges::none_of(sort_keys_of(r), is_score);
 }
 
 std::optional<search_result> check_no_cursor(const search_request& r) {

@@ -26,4 +26,10 @@ bool browses(const search_request& r);
 /// These words follow "filter: " in the warning about a comparison that is spelt otherwise than the values.
 inline constexpr std::string_view unmatched_comparison = "no value matches ";
 
+/// Returns whether the place of a hit depends on that value alone. A page can then be found anew, behind the
+/// last hit of the page before it.
+bool is_resumable(const search_request& request);
+inline constexpr std::string_view resumable_needs =
+    "pages need a search without words, or a text search that is sorted by fields, and no distinct";
+
 } // namespace troupe

@@ -42,7 +42,11 @@ std::string operand_text(const facet_value& v) {
 }
 
 std::string filter_text(std::string_view field, const facet_value& v, std::string_view sign) {
-  return (is_plain(field) ? std::string{field} : as_literal(field)).append(sign) + operand_text(v);
+  const auto name = is_plain(field) ? std::string{field} : as_literal(field);
+  if (!v.to) return name + std::string{sign} + operand_text(v);
+  if (v.value.empty()) return name + '<' + *v.to;
+  // This spelling wants one element of an array within both bounds.
+  return v.to->empty() ? name + ">=" + v.value : v.value + "<=" + name + '<' + *v.to;
 }
 
 } // namespace troupe

@@ -153,8 +153,10 @@ inline constexpr std::size_t vectors_bytes_max = std::size_t{15} * 1024 * 1024;
 
 /// Hits of one page.
 inline constexpr std::uint32_t search_limit_max = 1'000;
-/// Results of one search that can be read at all, by offset or by cursor.
+/// Results of one search that an offset reaches, and that a node keeps for a cursor.
 inline constexpr std::uint32_t search_results_max = 10'000;
+/// A cursor that any node can continue holds the search, and the sort values of a hit.
+inline constexpr std::size_t search_cursor_bytes_max = std::size_t{4} * 1024 * 1024;
 inline constexpr std::uint32_t group_size_max = 100;
 /// Query, filter, and each field name of a search.
 inline constexpr std::size_t search_query_bytes_max = 8 * 1024;
@@ -174,6 +176,11 @@ inline constexpr std::size_t sort_keys_max = 4;
 inline constexpr std::size_t searches_at_once_max = 32;
 /// Values that one facet lists.
 inline constexpr std::uint32_t facet_values_max = 1'000;
+/// Buckets that one facet lists: the hours of a year fit.
+inline constexpr std::uint32_t facet_buckets_max = 10'000;
+inline constexpr std::size_t facet_bounds_max = 1'000;
+/// Fields of which one facet computes statistics.
+inline constexpr std::size_t facet_stats_max = 16;
 /// Bytes of keys, values and snippets in one answer. A page that would be larger ends early; its cursor
 /// continues there.
 inline constexpr std::size_t search_answer_bytes_max = 8 * 1024 * 1024;

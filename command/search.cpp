@@ -1,9 +1,7 @@
 #include "command/search.hpp"
 
-#include "base/json_number.hpp"
 #include "command/limits.hpp"
 
-#include <algorithm>
 #include <charconv>
 
 namespace troupe {
@@ -49,19 +47,6 @@ std::uint32_t fill_of(const search_request& request) {
 std::string_view name_of(plan_step::way way) {
   constexpr std::string_view names[]{"prefix", "keys", "words", "scan", "index", "test"};
   return names[static_cast<std::size_t>(way)];
-}
-
-bool needs_level_25(const search_request& request) {
-  return request.relevant == false || request.optional_stop_words || !request.patched_fields.empty() ||
-         std::ranges::any_of(request.further, needs_level_25);
-}
-
-std::string facet_range::min_text() const {
-  return exact_min.empty() ? to_text(json_number{min}) : exact_min;
-}
-
-std::string facet_range::max_text() const {
-  return exact_max.empty() ? to_text(json_number{max}) : exact_max;
 }
 
 std::string html_of(const search_snippet& snippet) {

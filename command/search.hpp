@@ -5,6 +5,7 @@
 
 #include "base/blob.hpp"
 #include "base/ids.hpp"
+#include "command/facets.hpp"
 #include "command/places.hpp"
 #include "command/transaction.hpp"
 
@@ -46,20 +47,23 @@ struct weighted_field {
 /// "name" or "name^2.5". A ^ without a number behind it belongs to the name.
 weighted_field read_weighted_field(std::string text);
 
-struct facet_request {
-  std::string field;
-  std::uint32_t limit = 10;
-  /// Only values in which each of these words begins a word are listed. Part of feature level 16.
-  std::string query = {};
-
-  friend bool operator==(const facet_request&, const facet_request&) = default;
-};
-
 struct sort_key {
   std::string field; ///< or sort_by_revision, sort_by_score or sort_by_distance
   bool descending = false;
 
   friend bool operator==(const sort_key&, const sort_key&) = default;
+};
+
+/// Says where the page of a cursor begins, for a node that has not kept the results.
+struct page_start {
+  std::string position; ///< the search_hit::position of the last hit before it
+  // The other members are set if the page belongs to a snapshot.
+  std::string kept = {}; ///< the part of the cursor by which one node finds that snapshot
+  std::uint32_t hits_before = 0;
+  revision_t revision = {};
+  std::uint64_t total = 0;
+
+  friend bool operator==(const page_start&, const page_start&) = default;
 };
 
 /// Every node answers from its own index.
@@ -78,7 +82,7 @@ struct search_request {
   /// Or sort_by_revision. Values without the field come last.
   std::string sort;
   bool descending = false;  ///< with sort
-  std::uint32_t limit = 10; ///< 1 to limits::search_limit_max
+  std::uint32_t limit = 10; ///< at most limits::search_limit_max
   std::uint32_t offset = 0; ///< with limit at most limits::search_results_max
   double text_weight = 1;   ///< hybrid; not negative, not both 0
   double vector_weight = 1;
@@ -89,7 +93,7 @@ struct search_request {
   bool highlights = true;
   /// Ask for a cursor, with which the next request continues on the same results.
   bool paged = false;
-  /// From an earlier answer of the same node. All members above except `limit` are then ignored.
+  /// From an earlier answer. The members that describe the search, except `limit`, are then ignored.
   std::string cursor;
   consistency freshness = consistency::linearizable;
   revision_t min_revision;   ///< the index must have reached this revision
@@ -152,6 +156,9 @@ struct search_request {
   /// The filter of the caller's signed token. The answer is that of an index without the values that fail it.
   /// Never encoded.
   std::string token_filter = {};
+  /// With `paged`: false keeps no results, so each page is found anew, on any node. Part of feature level 30.
+  bool snapshot = true;
+  std::optional<page_start> after = {}; ///< The node has taken it from a cursor. Never encoded
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };
@@ -163,8 +170,12 @@ bool is_sorted_by_field(const search_request& request);
 /// because partial matches would stand among the others.
 std::uint32_t fill_of(const search_request& request);
 
-/// Returns whether the search, or a further one, has anything that is not encoded below feature level 25.
-bool needs_level_25(const search_request& request);
+/// A cursor that begins so belongs to no snapshot.
+inline constexpr std::string_view live_cursor_mark = "live.";
+/// Returns whether the request asks for a further page of the results that one node has kept.
+inline bool continues_snapshot(const search_request& request) {
+  return !request.cursor.empty() && !request.cursor.starts_with(live_cursor_mark);
+}
 
 /// A piece of a value with the matching words marked.
 struct search_snippet {
@@ -245,50 +256,18 @@ struct search_hit {
   // The members below are part of feature level 22.
   std::vector<search_passage> passages = {}; ///< the best first
   blob vectors = {}; ///< for decode_vectors(), with search_request::include_vectors; empty: it has none
+  /// Its place in the order of a paged search, if pages can be found anew from there. Never encoded.
+  std::string position = {};
 
   friend bool operator==(const search_hit&, const search_hit&) = default;
 };
 
-/// A value of a JSON field, and in how many documents it occurs. command/facet_text.hpp has the filter for
-/// it.
-struct facet_value {
-  enum class type : std::uint8_t { string, number, boolean };
-
-  std::string value; ///< a string itself; a number or boolean as JSON writes it
-  std::uint64_t count = 0;
-  type tag = type::string;
-
-  friend bool operator==(const facet_value&, const facet_value&) = default;
-};
 /// A word of a plain query that no value has, and those that were searched instead.
 struct search_correction {
   std::string word;
   std::vector<std::string> meant; ///< those in most values first
 
   friend bool operator==(const search_correction&, const search_correction&) = default;
-};
-
-struct facet_result {
-  std::string field;
-  std::vector<facet_value> values;
-
-  friend bool operator==(const facet_result&, const facet_result&) = default;
-};
-
-/// The least and the greatest number that the matches have in the field of a facet.
-struct facet_range {
-  std::string field;
-  double min = 0;
-  double max = 0;
-  /// The digits of a whole number that the double has rounded; otherwise empty. Part of feature level 16.
-  std::string exact_min = {};
-  std::string exact_max = {};
-
-  /// The exact numbers, as JSON writes them.
-  std::string min_text() const;
-  std::string max_text() const;
-
-  friend bool operator==(const facet_range&, const facet_range&) = default;
 };
 
 /// One of the steps in which a search has narrowed down the values that may be hits.
@@ -315,7 +294,7 @@ std::string_view name_of(plan_step::way way);
 enum class search_outcome : std::uint8_t {
   ok = 0,
   bad_request = 1, ///< `part`, `detail`, `begin` and `end` say what is wrong
-  cursor_gone = 2, ///< the results of the cursor are no longer kept, or belong to another node
+  cursor_gone = 2, ///< the results of the cursor are not kept on this node, and have changed
   not_yet = 3,     ///< the index did not reach the required revision in time; the result has its revisions
   no_index = 4,    ///< the index is turned off in the configuration of this node
 };

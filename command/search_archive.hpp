@@ -78,8 +78,15 @@ void serialize_list(Archive& ar, std::vector<T>& list, Each each) {
 template <class Archive>
 void serialize(Archive& ar, facet_request& v, unsigned level) {
   ar& v.field;
-  ar& v.limit;
+  auto limit = v.entries_max();
+  ar& limit;
+  if constexpr (Archive::is_loading::value) v.limit = limit;
   if (level >= levels::places) ar& v.query;
+  if (level < levels::aggregations) return;
+  ar& v.by;
+  ar& v.zone;
+  ar& v.stats;
+  ar& v.sort;
 }
 template <class Archive>
 void serialize(Archive& ar, geo_near& v, unsigned) {
@@ -180,6 +187,7 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
   if (level < levels::search_defaults) return;
   ar& v.optional_stop_words;
   ar& v.patched_fields;
+  if (level >= levels::aggregations) ar& v.snapshot;
 }
 template <class Archive>
 void serialize(Archive& ar, search_request& v, unsigned level) {
@@ -255,36 +263,47 @@ void serialize(Archive& ar, search_hit& v, unsigned) {
   serialize_list(ar, v.group_hits, [&](search_hit& one) { serialize_one(ar, one); });
 }
 template <class Archive>
-void serialize(Archive& ar, facet_value& v, unsigned) {
-  ar& v.value;
-  ar& v.count;
-  ar& v.tag;
-  if constexpr (Archive::is_loading::value) {
-    if (v.tag == facet_value::type::number) require_json_number(v.value);
-    if (v.tag == facet_value::type::boolean && v.value != "true" && v.value != "false")
-      throw archive_error("not a JSON boolean");
-  }
-}
-template <class Archive>
 void serialize(Archive& ar, search_correction& v, unsigned) {
   ar& v.word;
   ar& v.meant;
 }
 template <class Archive>
-void serialize(Archive& ar, facet_result& v, unsigned) {
-  ar& v.field;
-  ar& v.values;
-}
-template <class Archive>
-void serialize(Archive& ar, facet_range& v, unsigned) {
+void serialize(Archive& ar, facet_range& v, unsigned level) {
   ar& v.field;
   serialize_finite(ar, v.min);
   serialize_finite(ar, v.max);
   ar& v.exact_min;
   ar& v.exact_max;
+  if (level >= levels::aggregations) {
+    ar& v.count;
+    ar& v.sum;
+    serialize_finite(ar, v.average);
+  }
   if constexpr (Archive::is_loading::value)
-    for (const auto* exact : {&v.exact_min, &v.exact_max})
+    for (const auto* exact : {&v.exact_min, &v.exact_max, &v.sum})
       if (!exact->empty()) require_json_number(*exact);
+}
+template <class Archive>
+void serialize(Archive& ar, facet_value& v, unsigned level) {
+  ar& v.value;
+  ar& v.count;
+  ar& v.tag;
+  if (level >= levels::aggregations) {
+    ar& v.to;
+    ar& v.stats;
+  }
+  if constexpr (Archive::is_loading::value) {
+    if (v.tag == facet_value::type::number && !(v.to && v.value.empty())) require_json_number(v.value);
+    if (v.tag == facet_value::type::number && v.to && !v.to->empty()) require_json_number(*v.to);
+    if (v.tag == facet_value::type::boolean && (v.to || (v.value != "true" && v.value != "false")))
+      throw archive_error("not a JSON boolean");
+  }
+}
+template <class Archive>
+void serialize(Archive& ar, facet_result& v, unsigned level) {
+  ar& v.field;
+  ar& v.values;
+  if (level >= levels::aggregations) ar& v.cut_from;
 }
 template <class Archive>
 void serialize(Archive& ar, plan_step& v, unsigned) {

@@ -14,7 +14,7 @@ namespace {
 std::size_t cost(const std::vector<search_hit>& hits) {
   std::size_t bytes = 0;
   for (auto& h : hits)
-    bytes += sizeof h + h.key.size() + h.value.size() + h.vectors.size() +
+    bytes += sizeof h + h.key.size() + h.value.size() + h.vectors.size() + h.position.size() +
              h.passages.size() * sizeof(search_passage) + cost(h.group_hits);
   return bytes;
 }
@@ -58,8 +58,12 @@ void kept_results::expire(std::int64_t now_ms) {
   });
 }
 
+std::string kept_results::name_of(std::uint64_t number) const {
+  return std::to_string(drawn(0)) + "-" + std::to_string(number);
+}
+
 std::string kept_results::cursor(std::uint64_t number, std::uint32_t next) const {
-  return std::to_string(drawn(0)) + "-" + std::to_string(number) + "-" + std::to_string(next);
+  return name_of(number) + "-" + std::to_string(next);
 }
 
 std::optional<kept_results::place> kept_results::parse(std::string_view cursor) const {

@@ -59,6 +59,8 @@ public:
   entry* find(std::uint64_t number, std::int64_t now_ms);
   void expire(std::int64_t now_ms);
 
+  /// Returns what all cursors into an entry begin with.
+  std::string name_of(std::uint64_t number) const;
   std::string cursor(std::uint64_t number, std::uint32_t next) const;
   /// What a cursor says: the entry, and the hit with which the next page begins.
   struct place {

@@ -1,5 +1,6 @@
 #include "actors/search/search_dispatcher.hpp"
 
+#include "actors/search/page_cursors.hpp"
 #include "base/deliberate_bug.hpp"
 #include "command/check_search.hpp"
 #include "command/several_searches.hpp"
@@ -48,6 +49,7 @@ void search_dispatcher::accept(search_batch& batch) {
       one.token_filter = s.caller.filter();
     }
     if (s.listing) s.listing->token_filter = s.caller.filter();
+    resume_unless_kept(s.request);
     if (auto problem = s.listing ? std::nullopt : check_search(s.request))
       answers_.fail(s, std::move(*problem));
     else if (!s.request.cursor.empty())
@@ -60,6 +62,15 @@ void search_dispatcher::accept(search_batch& batch) {
   follower_.note_search();
   run_ready();
   want_tick();
+}
+
+void search_dispatcher::resume_unless_kept(search_request& request) {
+  if (request.cursor.empty() || check_search(request)) return;
+  const auto place = kept_.parse(kept_part(request.cursor));
+  if (place && kept_.find(place->number, context_.now_ms()))
+    request.cursor.resize(kept_part(request.cursor).size());
+  else if (auto resumed = resumed_search(request))
+    request = *std::move(resumed);
 }
 
 void search_dispatcher::run_ready() {
@@ -231,9 +242,10 @@ bool search_dispatcher::prepare_search(running_search& s, search_job& job) {
     answers_.fail(s.asked, failed_search(search_outcome::cursor_gone,
                                          "this cursor has expired, or belongs to another node"));
   else if (job.page->hits.empty())
-    answers_.fail(s.asked, bad_search("cursor", "there are more results, but a search goes no further than " +
-                                                    std::to_string(limits::search_results_max) +
-                                                    " hits; divide it with a filter, or scan the keys"));
+    answers_.fail(s.asked,
+                  bad_search("cursor", "there are more results, but this search goes no further than " +
+                                           std::to_string(limits::search_results_max) + " hits; further " +
+                                           std::string{resumable_needs}));
   return job.page && !job.page->hits.empty();
 }
 
@@ -286,9 +298,9 @@ std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const rout
   return std::make_shared<const kept_results::entry>(std::move(page));
 }
 
-void search_dispatcher::send_page(const routed_search& s, party_id party, key_ranges readable,
-                                  search_job_end& end) {
-  auto& page = *end.page;
+std::string search_dispatcher::cursor_of_kept(const routed_search& s, party_id party, key_ranges readable,
+                                              search_job_end& end) {
+  const auto& page = *end.page;
   auto place = kept_.parse(s.request.cursor);
   if (!place)
     place = {kept_.add({s.request, std::move(end.all_hits), page.total, page.indexed_revision,
@@ -296,10 +308,31 @@ void search_dispatcher::send_page(const routed_search& s, party_id party, key_ra
                         context_.index().table().version(), s.caller},
                        context_.now_ms(), options_.memory->cache_room(kept_results::bytes_max)),
              s.request.offset};
-  // Results that were pushed out meanwhile, or go on beyond the limit, still get a cursor that says so.
   const auto* kept = kept_.find(place->number, context_.now_ms());
-  if (const auto next = place->next + page.hits.size(); !kept || next < kept->hits.size() || kept->is_cut())
-    page.cursor = kept_.cursor(place->number, static_cast<std::uint32_t>(next));
+  const auto next = place->next + static_cast<std::uint32_t>(page.hits.size());
+  if (kept && next >= kept->hits.size() && !kept->is_cut()) return {};
+  // Results that were pushed out meanwhile, or that cannot go on, still get a cursor that says so.
+  if (!kept || page.hits.empty() || page.hits.back().position.empty())
+    return kept_.cursor(place->number, next);
+  return cursor_at(kept->request, {page.hits.back().position, kept_.name_of(place->number), next,
+                                   kept->indexed, kept->total});
+}
+
+void search_dispatcher::send_page(const routed_search& s, party_id party, key_ranges readable,
+                                  search_job_end& end) {
+  auto& page = *end.page;
+  if (!s.request.cursor.empty() || keeps_results(s.request)) {
+    page.cursor = cursor_of_kept(s, party, std::move(readable), end);
+  } else if (end.all_hits.size() > s.request.offset + page.hits.size()) {
+    auto start = s.request.after.value_or(page_start{});
+    start.position = page.hits.back().position;
+    start.hits_before += static_cast<std::uint32_t>(page.hits.size());
+    start.revision = page.indexed_revision;
+    page.cursor = cursor_at(s.request, start);
+  }
+  if (page.cursor.size() > limits::search_cursor_bytes_max)
+    return answers_.fail(s, bad_search("sort", "a cursor cannot hold the long values by which " +
+                                                   quoted_key(page.hits.back().key) + " is sorted"));
   answers_.send(s, std::move(page));
 }
 

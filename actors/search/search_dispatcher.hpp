@@ -87,9 +87,15 @@ private:
   /// that have changed since. Any use of a known cursor restarts the time for which its results are kept.
   std::shared_ptr<const kept_results::entry> page_of(const routed_search& s,
                                                      const storage::access_rights& rights);
-  /// Sends a page, with a cursor if more hits follow. After a first page, keeps all hits for this party and
-  /// these readable keys. If the hits were evicted meanwhile, the page still gets a cursor, whose use then
-  /// fails. Precondition: `end` has a page.
+  /// If the results of the request's cursor are not kept here, replaces the request by the search that the
+  /// cursor holds, if any.
+  void resume_unless_kept(search_request& request);
+  /// Returns the cursor that follows a page of kept results, or none after the last. After a first page,
+  /// keeps all hits for this party and these readable keys. If the hits were evicted meanwhile, the page
+  /// still gets a cursor, whose use then fails.
+  std::string cursor_of_kept(const routed_search& s, party_id party, key_ranges readable,
+                             search_job_end& end);
+  /// Sends a page, with a cursor if more hits follow. Precondition: `end` has a page.
   void send_page(const routed_search& s, party_id party, key_ranges readable, search_job_end& end);
 
   indexer_context& context_;

@@ -42,7 +42,7 @@ std::size_t cost(const search_result& r) {
     bytes += cost(hit);
   for (const auto& facet : r.facets)
     for (const auto& one : facet.values)
-      bytes += 16 + one.value.size();
+      bytes += 16 + one.value.size() + one.stats.size() * sizeof(facet_range);
   return bytes;
 }
 
@@ -101,17 +101,43 @@ search_result find_at_once(const search_job& job, search::workspace& space, cons
   return out;
 }
 
-search_result first_page(const search_job& job, search::workspace& space, const search_request& request,
-                         std::vector<search_hit>& all_hits) {
+/// Returns whether the matches are still those of the snapshot. They are if none was written after it, and
+/// none has gone.
+bool equals_snapshot(const search_job& job, search::workspace& space, search_request request) {
+  const auto start = std::exchange(request.after, {}).value();
+  if (job.progress.indexed == start.revision) return true;
+  request.paged = request.values = request.highlights = false;
+  request.limit = 1;
+  request.sort = sort_by_revision;
+  request.descending = true;
+  request.then_by.clear();
+  request.literal_sort.reset();
+  const auto newest = find_in_index(job, space, request);
+  return newest.total == start.total && !newest.hits.empty() &&
+         newest.hits.front().mod_revision <= start.revision;
+}
+
+/// Finds a page that no kept results have.
+search_result find_page(const search_job& job, search::workspace& space, const search_request& request,
+                        std::vector<search_hit>& all_hits) {
   if (request.explain)
     return bad_search("explain", "a paged search does not support explain; repeat it without \"paged\"");
+  const bool is_in_snapshot = request.after && !request.after->kept.empty();
+  if (is_in_snapshot && !equals_snapshot(job, space, request))
+    return failed_search(search_outcome::cursor_gone,
+                         "this cursor has expired or belongs to another node, and its matches have changed; "
+                         "with snapshot=false, any node goes on in spite of changes");
   auto all = request;
-  all.limit = limits::search_results_max / request.group_size.value_or(1);
+  // One more hit tells whether another page follows.
+  all.limit = keeps_results(request) ? limits::search_results_max / request.group_size.value_or(1)
+                                     : request.offset + request.limit + 1;
   all.offset = 0;
   all.highlights = false;
   all.values = true;
   all.select.clear(); // highlights need the whole value
   auto out = find_in_index(job, space, all);
+  if (is_in_snapshot) out.indexed_revision = request.after->revision;
+  if (request.after) out.warnings.clear();
   all_hits = std::move(out.hits);
   const auto rest = std::span{all_hits}.subspan(std::min<std::size_t>(request.offset, all_hits.size()));
   out.hits = shown(job, space, request, rest.first(std::min<std::size_t>(request.limit, rest.size())));
@@ -146,7 +172,7 @@ search_result run_searches(const search_job& job, search::workspace& space,
     const auto& request = search_at(all, i);
     const auto began = now();
     auto r = job.page        ? next_page(job, space)
-             : request.paged ? first_page(job, space, request, all_hits)
+             : request.paged ? find_page(job, space, request, all_hits)
                              : find_at_once(job, space, request);
     r.took_us = static_cast<std::uint64_t>((now() - began) / std::chrono::microseconds{1});
     if (r.code != search_outcome::ok) return with_progress(failure_in(all, i, std::move(r)), job.progress);

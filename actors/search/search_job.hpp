@@ -48,11 +48,16 @@ struct search_job {
   collection_table collections = {};
 };
 
+/// Returns whether the results of a paged search are to be kept for its next pages.
+inline bool keeps_results(const search_request& request) {
+  return request.snapshot && !request.after;
+}
+
 /// How a job has ended.
 struct search_job_end {
   bool gave_up = false;                             ///< the job was refused a turn, and has no result
   std::optional<search_result> page = {};           ///< of a paged search; the indexer adds the cursor
-  std::vector<search_hit> all_hits = {};            ///< after a first page, to be kept
+  std::vector<search_hit> all_hits = {};            ///< of a page that was found anew, with those around it
   std::vector<search::mistyped_word> mistyped = {}; ///< if the job had `mistyped_of`
   std::optional<collection_listing> listing = {};
   answer_batch for_caller = {}; ///< any other result; a worker sends it itself
@@ -60,10 +65,10 @@ struct search_job_end {
 };
 
 /// Runs the searches of a job, and returns the result of the first with the others in `further`. If one
-/// fails, or the results together are too large, returns only that failure. For a first page, `all_hits` gets
-/// the hits of all pages. `now` is the clock for search_result::took_us. A result has fewer hits than were
-/// asked for if they exceed limits::search_answer_bytes_max. Throws unreadable_value if a value cannot be
-/// read.
+/// fails, or the results together are too large, returns only that failure. For a paged search, `all_hits`
+/// gets the hits of all pages if it keeps_results(), and else those up to the first behind the page. `now` is
+/// the clock for search_result::took_us. A result has fewer hits than were asked for if they exceed
+/// limits::search_answer_bytes_max. Throws unreadable_value if a value cannot be read.
 search_result run_searches(const search_job& job, search::workspace& space,
                            const std::function<std::chrono::steady_clock::time_point()>& now,
                            std::vector<search_hit>& all_hits);

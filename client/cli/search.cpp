@@ -47,13 +47,7 @@ result<std::vector<std::string>> listed_keys(const search_arguments& o) {
 result<net::search_call> search_of(const search_arguments& o) {
   const auto keys = listed_keys(o);
   if (!keys) return keys.error();
-  search_request faceted;
-  for (const auto& facet : o.facets)
-    faceted.facets.push_back(net::read_facet(facet));
-  for (const auto& text : o.facet_queries)
-    if (auto read = net::read_facet_query(text, faceted); !read)
-      return failure{failure_kind::invalid, read.error().detail};
-  return search_from_json(net::json_object([&](net::json_writer& body) {
+  auto call = search_from_json(net::json_object([&](net::json_writer& body) {
     const auto add_given = [&](net::json_name name, const auto& value) {
       if (value) body.add(name, value);
     };
@@ -71,9 +65,7 @@ result<net::search_call> search_of(const search_arguments& o) {
     else
       add_given("min_similarity", o.min_similarity);
     if (o.exact) body.add("typos", "0");
-    body.add("fields", o.fields).objects("facets", faceted.facets, [&](const facet_request& facet) {
-      body.add("field", facet.field).add("limit", facet.limit).add("query", facet.query);
-    });
+    body.add("fields", o.fields).add("facets", o.facets);
     if (o.stale) body.add("consistency", "stale");
     if (o.wait_vectors) body.add("vectors", "wait");
     body.add("select", o.select);
@@ -87,6 +79,14 @@ result<net::search_call> search_of(const search_arguments& o) {
           body.add(net::json_bytes{key});
       });
   }));
+  for (const auto& text : o.facet_queries)
+    if (const auto read = call ? net::read_facet_query(text, call->search) : troupe::result<void>{}; !read)
+      return failure{failure_kind::invalid, read.error().detail};
+  return call;
+}
+
+bool has_found(const search_request& asked, const search_result& found) {
+  return asked.limit == 0 ? found.total > 0 : !found.hits.empty();
 }
 
 exit_code run_searches(const search_arguments& o) {
@@ -105,7 +105,7 @@ exit_code run_searches(const search_arguments& o) {
   for (std::size_t i = 0; const auto& found : split_results(*joined)) {
     for (const auto& warning : found.warnings)
       report(o, "warning", warning);
-    if (!found.hits.empty()) code = exit_code::ok;
+    if (has_found(asked->at(i).search, found)) code = exit_code::ok;
     tables += (tables.empty() ? "" : "\n") +
               search_table(found, ::isatty(STDOUT_FILENO) != 0, asked->at(i++).format);
   }
@@ -118,8 +118,10 @@ void add_member_options(CLI::App& search, search_arguments& o) {
     auto name = "--" + std::string{one.name};
     std::ranges::replace(name, '_', '-');
     const std::string help{one.help};
+    // Given the optional itself, CLI11 would take it for a count, and set it to false at once.
+    const auto set_flag = [&given](std::int64_t count) { given.flag = count > 0; };
     if (one.type == net::json_node::kind::boolean)
-      search.add_flag(name, given.flag, help);
+      search.add_flag_function(name, set_flag, help);
     else if (one.type == net::json_node::kind::number)
       search.add_option(name, given.number, help)->transform(natural_number);
     else if (auto* text = search.add_option(name, given.text, help); !one.value_name.empty())
@@ -165,7 +167,7 @@ exit_code run_search(const search_arguments& o) {
   if (!found) return say(o, found.error());
   for (const auto& warning : found->warnings)
     report(o, "warning", warning);
-  const auto code = found->hits.empty() ? exit_code::no : exit_code::ok;
+  const auto code = has_found(asked->search, *found) ? exit_code::ok : exit_code::no;
   if (o.json_output) return show(o, search_json(*asked, *found), code);
   return show_as_is(o, search_table(*found, ::isatty(STDOUT_FILENO) != 0, asked->format), code);
 }
@@ -193,8 +195,10 @@ void add_search_command(CLI::App& app, raw_options& raw, cli_actions& actions) {
   search->add_option("--fields", o.fields, "search only these fields, unless a word names its own")
       ->delimiter(',')
       ->allow_extra_args(false);
-  search->add_option("--facet", o.facets, "count the values of this field")
-      ->type_name("FIELD[:LIMIT]")
+  search
+      ->add_option("--facet", o.facets,
+                   "count the values of this field, or its buckets: created:by=month:stats=cents")
+      ->type_name("FIELD[:LIMIT][:OPTION=VALUE]...")
       ->allow_extra_args(false);
   search->add_flag("--stale", o.stale, "search the node's index as it is: faster, but possibly stale");
   search->add_flag("--wait-vectors", o.wait_vectors,

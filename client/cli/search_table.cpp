@@ -1,5 +1,6 @@
 #include "client/cli/table.hpp"
 
+#include "base/json_number.hpp"
 #include "command/facet_text.hpp"
 
 #include <algorithm>
@@ -96,18 +97,57 @@ std::string notes_of(const search_hit& hit) {
   return out + text;
 }
 
+std::string statistics_text(const facet_range& numbers) {
+  if (numbers.count == 0) return "no numbers";
+  return "count " + std::to_string(numbers.count) + ", sum " + numbers.sum + ", avg " +
+         to_text(json_number{numbers.average}) + ", min " + numbers.min_text() + ", max " +
+         numbers.max_text();
+}
+
+std::string label_of(const facet_value& one) {
+  if (!one.to) return without_controls(operand_text(one));
+  if (one.value.empty()) return without_controls("below " + *one.to);
+  const bool needs_end = one.tag == facet_value::type::number && !one.to->empty();
+  return without_controls(needs_end ? one.value + " to " + *one.to : "from " + one.value);
+}
+
+/// Plain counts share a line. Buckets and statistics get one for each entry.
+std::string entries_of(const std::vector<facet_value>& entries) {
+  std::string out;
+  std::size_t labels = 0;
+  std::size_t counts = 0;
+  for (const auto& one : entries) {
+    labels = std::max(labels, std::min(label_of(one).size(), key_column_max));
+    counts = std::max(counts, std::to_string(one.count).size());
+  }
+  for (const auto& one : entries) {
+    const auto label = label_of(one);
+    const auto count = std::to_string(one.count);
+    if (!one.to && one.stats.empty()) {
+      out.append(out.empty() ? " " : ", ").append(label).append(" ").append(count);
+      continue;
+    }
+    out.append("\n  ").append(label).append(labels - std::min(labels, label.size()) + 2, ' ');
+    out.append(counts - count.size(), ' ').append(count);
+    for (const auto& numbers : one.stats)
+      out += "  " + without_controls(numbers.field) + ": " + statistics_text(numbers);
+  }
+  return out;
+}
+
 std::string facets_of(const search_result& found) {
   std::string out;
   for (auto& facet : found.facets) {
-    out += without_controls(facet.field) + ":";
-    for (auto& one : facet.values)
-      out += (&one == &facet.values.front() ? " " : ", ") + without_controls(operand_text(one)) + " " +
-             std::to_string(one.count);
+    out += without_controls(facet.field) + ":" + entries_of(facet.values) + "\n";
+    if (facet.cut_from != 0)
+      out += "these are " + std::to_string(facet.values.size()) + " of the " +
+             std::to_string(facet.cut_from) + " entries of " + without_controls(facet.field) + "\n";
+  }
+  for (auto& range : found.facet_stats) {
+    out += "range of " + without_controls(range.field) + ": " + range.min_text() + " to " + range.max_text();
+    if (!range.sum.empty()) out += ", sum " + range.sum + ", avg " + to_text(json_number{range.average});
     out += "\n";
   }
-  for (auto& range : found.facet_stats)
-    out += "range of " + without_controls(range.field) + ": " + range.min_text() + " to " + range.max_text() +
-           "\n";
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include "command/check_search.hpp"
 #include "command/limits.hpp"
 #include "command/several_searches.hpp"
+#include "formats/json/facet_forms.hpp"
 #include "formats/json/members.hpp"
 #include "formats/json/search_parameters.hpp"
 #include "formats/json/search_places.hpp"
@@ -47,25 +48,6 @@ consteval std::size_t body_member_index(std::string_view name) {
   return index;
 }
 
-result<facet_request> facet_of(json_node& node, const std::string& where) {
-  if (node.tag == kind::string) return read_facet(node.text);
-  if (node.tag != kind::object)
-    return wrong(where, "must be \"field\", \"field:limit\" or {\"field\",\"limit\"}");
-  auto found = members(node, std::array<std::string_view, 3>{"field", "limit", "query"}, where);
-  if (!found) return found.error();
-  auto [field, limit, query] = *found;
-  if (!field || field->tag != kind::string) return wrong(where, "\"field\" must be a string");
-  facet_request facet{std::move(field->text), facet_request{}.limit};
-  if (query && query->tag != kind::string) return wrong(where, "\"query\" must be a string");
-  if (query) facet.query = std::move(query->text);
-  if (!limit) return facet;
-  const auto number =
-      limit->tag == kind::number ? parse_u64(without_zero_fraction(limit->text)) : std::nullopt;
-  if (!number || *number > UINT32_MAX) return wrong(where, "\"limit\" must be a whole number");
-  facet.limit = static_cast<std::uint32_t>(*number);
-  return facet;
-}
-
 result<void> read_names(json_node* list, const std::string& name, std::vector<std::string>& into) {
   if (list && list->tag != kind::array) return wrong(name, "must be an array");
   for (std::size_t i = 0; list && i < list->children.size(); ++i) {
@@ -81,7 +63,7 @@ result<void> read_lists(json_node* facets, json_node* vector, search_request& in
   if (vector && vector->tag != kind::vector)
     return wrong("vector", "must be an array of numbers or {\"base64\": ...}");
   for (std::size_t i = 0; facets && i < facets->children.size(); ++i) {
-    auto facet = facet_of(facets->children[i], "facets[" + std::to_string(i) + "]");
+    auto facet = read_facet(facets->children[i], "facets[" + std::to_string(i) + "]");
     if (!facet) return facet.error();
     into.facets.push_back(std::move(*facet));
   }
@@ -169,14 +151,6 @@ result<std::vector<search_call>> read_searches(json_node& root, const search_cal
   return calls;
 }
 
-facet_request read_facet(std::string_view text) {
-  const auto colon = text.rfind(':');
-  if (colon != std::string_view::npos)
-    if (const auto limit = parse_u64(text.substr(colon + 1)); limit && *limit <= UINT32_MAX)
-      return {std::string{text.substr(0, colon)}, static_cast<std::uint32_t>(*limit)};
-  return {std::string{text}, facet_request{}.limit};
-}
-
 result<void> read_facet_query(std::string_view text, search_request& into) {
   for (auto& facet : into.facets)
     if (text.starts_with(facet.field + ':')) {
@@ -186,8 +160,7 @@ result<void> read_facet_query(std::string_view text, search_request& into) {
   const auto colon = text.find(':');
   if (colon == std::string_view::npos)
     return error{errc::invalid_argument, "facet_query must be FIELD:TEXT, as in brand:moss"};
-  into.facets.push_back(
-      {std::string{text.substr(0, colon)}, facet_request{}.limit, std::string{text.substr(colon + 1)}});
+  into.facets.push_back({std::string{text.substr(0, colon)}, {}, std::string{text.substr(colon + 1)}});
   return {};
 }
 
@@ -209,10 +182,11 @@ result<void> read_search(const std::function<std::optional<std::string_view>(std
               [&](std::string_view field) { call.search.fields.emplace_back(ascii::trimmed(field)); });
   if (const auto given = parameter("select"))
     each_part(*given, [&](std::string_view path) { call.search.select.emplace_back(ascii::trimmed(path)); });
-  if (const auto given = parameter("facets"))
-    each_part(*given, [&](std::string_view facet) {
-      call.search.facets.push_back(read_facet(ascii::trimmed(facet)));
-    });
+  if (const auto given = parameter("facets")) {
+    auto facets = read_facets(*given);
+    if (!facets) return facets.error();
+    call.search.facets = *std::move(facets);
+  }
   if (const auto given = parameter("facet_query"))
     if (auto read = read_facet_query(*given, call.search); !read) return read;
   if (const auto given = parameter("boost")) call.search.boosts.emplace_back(*given);

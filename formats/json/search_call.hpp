@@ -44,8 +44,6 @@ result<void> read_search(const std::function<std::optional<std::string_view>(std
 /// has for all of them. Returns at least one.
 result<std::vector<search_call>> read_searches(json_node& root, const search_call& defaults);
 
-/// "field" or "field:limit". Without a number after it, a colon belongs to the name.
-facet_request read_facet(std::string_view text);
 /// Reads FIELD:TEXT into the facet of that field, which is added if the search has none.
 result<void> read_facet_query(std::string_view text, search_request& into);
 

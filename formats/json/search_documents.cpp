@@ -5,6 +5,7 @@
 #include "command/several_searches.hpp"
 #include "formats/json/documents.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace troupe::net {
@@ -55,21 +56,46 @@ void add_hit(json_writer& out, const search_view& view, const search_hit& hit) {
   out.objects("group_hits", hit.group_hits, [&](auto& one) { add_hit(out, view, one); });
 }
 
-void add_facets(json_writer& out, const std::vector<facet_result>& facets) {
-  for (const auto& facet : facets)
-    out.objects(facet.field, facet.values, [&](const facet_value& one) {
-      one.tag == facet_value::type::string ? out.add("value", one.value)
-                                           : out.add("value", json_raw{one.value});
-      out.add("count", one.count).add("filter", filter_text(facet.field, one));
+void add_statistics(json_writer& out, const std::vector<facet_range>& ranges) {
+  for (const auto& range : ranges)
+    out.member(range.field).object([&] {
+      const bool has_none = range.count == 0 && !range.sum.empty();
+      out.add("min", json_raw{has_none ? "null" : range.min_text()});
+      out.add("max", json_raw{has_none ? "null" : range.max_text()});
+      if (range.sum.empty()) return;
+      out.add("count", range.count).add("sum", json_raw{range.sum});
+      out.add("avg", json_raw{has_none ? "null" : to_text(json_number{range.average})});
     });
 }
 
-void add_facet_stats(json_writer& out, const std::vector<facet_range>& ranges) {
-  for (const auto& range : ranges)
-    out.member(range.field).object([&] {
-      out.add("min", json_raw{range.min_text()});
-      out.add("max", json_raw{range.max_text()});
-    });
+void add_facet_entry(json_writer& out, const std::string& field, const facet_value& one) {
+  const auto add_value = [&](json_name name, const std::string& text) {
+    if (one.to && text.empty())
+      out.add(name, nullptr);
+    else if (one.tag == facet_value::type::string)
+      out.add(name, text);
+    else
+      out.add(name, json_raw{text});
+  };
+  add_value("value", one.value);
+  if (one.to) add_value("to", *one.to);
+  out.add("count", one.count).add("filter", filter_text(field, one));
+  if (!one.stats.empty()) out.member("stats").object([&] { add_statistics(out, one.stats); });
+}
+
+void add_facets(json_writer& out, const search_result& result) {
+  if (result.facets.empty()) return;
+  out.member("facets").object([&] {
+    for (const auto& facet : result.facets)
+      out.objects(facet.field, facet.values, [&](auto& one) { add_facet_entry(out, facet.field, one); });
+  });
+  if (!result.facet_stats.empty())
+    out.member("facet_stats").object([&] { add_statistics(out, result.facet_stats); });
+  if (std::ranges::none_of(result.facets, &facet_result::cut_from)) return;
+  out.member("facets_cut").object([&] {
+    for (const auto& facet : result.facets)
+      if (facet.cut_from != 0) out.add(facet.field, facet.cut_from);
+  });
 }
 
 void add_search_result(json_writer& out, const search_view& view, const search_result& result) {
@@ -78,9 +104,7 @@ void add_search_result(json_writer& out, const search_view& view, const search_r
   if (result.counts_cut) out.add("counts_cut", true);
   if (result.text_fallback) out.add("text_fallback", true);
   out.add("took_ms", static_cast<double>(result.took_us) / 1000);
-  if (!result.facets.empty()) out.member("facets").object([&] { add_facets(out, result.facets); });
-  if (!result.facet_stats.empty())
-    out.member("facet_stats").object([&] { add_facet_stats(out, result.facet_stats); });
+  add_facets(out, result);
   if (!result.corrections.empty())
     out.objects("corrections", result.corrections,
                 [&](auto& one) { out.add("word", one.word).add("meant", one.meant); });

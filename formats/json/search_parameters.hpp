@@ -122,9 +122,9 @@ inline constexpr auto scalars = std::to_array<parameter>({
      .option = {"sort by up to four fields: price:desc,name; @revision:desc is newest first", "FIELDS"}},
     {.name = "limit",
      .reader = {kind::number, set_count<&r::limit>},
-     .schema = R"({"type": "integer", "minimum": 1, "maximum": LIMIT, "default": 10})",
+     .schema = R"({"type": "integer", "minimum": 0, "maximum": LIMIT, "default": 10})",
      .limit = limits::search_limit_max,
-     .meaning = "The page size, 10 by default.",
+     .meaning = "The page size, 10 by default. With 0 a search only counts.",
      .details = "It counts hits.",
      .option = {"maximum number of results"}},
     {.name = "offset",
@@ -219,9 +219,15 @@ inline constexpr auto scalars = std::to_array<parameter>({
      .reader = {kind::string, set_text<&r::cursor>},
      .schema = any_string,
      .meaning = paging_meaning,
-     .details = "Take it from an earlier response of the same node. All else but `limit`, `timeout`, "
+     .details = "Take it from an earlier response. All else but `limit`, `timeout`, "
                 "`vector_format` and `highlights=html` is then ignored.",
-     .option = {"continue an earlier paged search, on the same node"}},
+     .option = {"continue an earlier paged search"}},
+    {.name = "snapshot",
+     .reader = {kind::boolean, set_flag<&r::snapshot>},
+     .schema = R"({"type": "boolean", "default": true})",
+     .meaning = paging_meaning,
+     .details = "With `paged`, `false` finds each page anew, so that any node can go on while values change.",
+     .option = {"with --paged and =false: find each page anew, on any node"}},
     {.name = "collection",
      .reader = {kind::string, set_words<&r::collection>},
      .schema = any_string,
@@ -328,17 +334,28 @@ inline constexpr auto lists = std::to_array<parameter>({
      .details = "In a URL, commas separate the members.",
      .other_options = "`--select`"},
     {.name = "facets",
-     .schema = R"({"type": "array", "maxItems": LIMIT, "items": {"oneOf": [{"type": "string"},)"
-               R"( {"type": "object", "properties": {"field": {"type": "string"},)"
-               R"( "limit": {"type": "integer", "minimum": 1, "maximum": 1000, "default": 10},)"
-               R"( "query": {"type": "string",)"
-               R"( "description": "Only values that have words with these prefixes are listed"}},)"
-               R"( "required": ["field"], "additionalProperties": false}]}})",
+     .schema =
+         R"({"type": "array", "maxItems": LIMIT, "items": {"oneOf": [{"type": "string"},)"
+         R"( {"type": "object", "properties": {"field": {"type": "string"},)"
+         R"( "limit": {"type": "integer", "minimum": 1, "maximum": 10000,)"
+         R"( "description": "Up to 1000 values, and 10 by default; or buckets, and all by default"},)"
+         R"( "by": {"description": "Counts buckets: of a unit of time, of a width, or between bounds",)"
+         R"( "oneOf": [{"type": "string", "enum": ["hour", "day", "week", "month", "quarter", "year"]},)"
+         R"( {"type": "number"}, {"type": "array", "items": {"type": "number"}, "maxItems": 1000}]},)"
+         R"( "zone": {"type": "string", "default": "UTC", "example": "Europe/Berlin"},)"
+         R"( "stats": {"type": "array", "items": {"type": "string"}, "maxItems": 16,)"
+         R"( "description": "Each entry gets the statistics of the numbers in these fields"},)"
+         R"( "sort": {"type": "string", "example": "sum(cents):desc",)"
+         R"( "description": "Orders the entries by the count, sum, avg, min or max of a field"},)"
+         R"( "query": {"type": "string",)"
+         R"( "description": "Only values that have words with these prefixes are listed"}},)"
+         R"( "required": ["field"], "additionalProperties": false}]}})",
      .query_schema = any_string,
      .limit = limits::search_facets_max,
-     .meaning = "The fields whose values are [counted](#facets).",
+     .meaning = "The fields whose values are [counted](#facets), also in [buckets and with "
+                "sums](#sums-and-buckets).",
      .details = "The counts cover all matches. Write `field` or `field:limit`, in a URL with commas between: "
-                "`colour,tags:5`.",
+                "`colour,tags:5`. Options follow as in `created:by=month:stats=[cents,minutes]`.",
      .other_options = "`--facet`"},
     {.name = "facet_query",
      .only_in = form::query,

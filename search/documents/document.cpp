@@ -5,7 +5,7 @@
 #include "search/documents/json_scanner.hpp"
 
 #include <absl/container/btree_map.h>
-#include <absl/container/flat_hash_set.h>
+#include <absl/container/flat_hash_map.h>
 
 #include <algorithm>
 #include <cmath>
@@ -38,7 +38,10 @@ public:
   }
 
   void on_number(std::string_view path, json_number value) override {
-    if (!admits(path, field_fact::type::number, value.nearest, value.beyond)) return;
+    if (!admits(path, field_fact::type::number, value.nearest, value.beyond)) {
+      if (!path.empty() && repeated_ < out_.facts.size()) ++out_.facts[repeated_].times;
+      return;
+    }
     add({field_, field_fact::type::number, value, {}});
     if (value < 0 || value.nearest != std::trunc(value.nearest)) return;
     // Numbers beyond 64 bits have lost digits.
@@ -65,7 +68,10 @@ private:
       return true;
     }
     const auto identity = std::tie(path, scalar...);
-    if (!seen_.insert(absl::Hash<decltype(identity)>{}(identity)).second) return false;
+    const auto [first, is_new] =
+        seen_.try_emplace(absl::Hash<decltype(identity)>{}(identity), out_.facts.size());
+    repeated_ = first->second;
+    if (!is_new) return false;
     if (field_ == path) return true;
     if (const auto known = names_.find(path); known != names_.end()) {
       field_ = known->second;
@@ -85,7 +91,9 @@ private:
   std::span<const std::string> with_codes_;
   field_path field_; ///< of the last scalar
   std::size_t scalars_ = 0;
-  absl::flat_hash_set<std::size_t> seen_; ///< hashes of scalars with their fields
+  /// The places among the facts, by the hashes of scalars with their fields.
+  absl::flat_hash_map<std::size_t, std::size_t> seen_;
+  std::size_t repeated_ = 0; ///< the place of the fact that the last refused scalar repeats
   absl::btree_map<std::string_view, field_path> names_;
 };
 

@@ -48,8 +48,9 @@ struct field_fact {
   enum class type : std::uint8_t { number, boolean, keyword, long_string };
   field_path field;
   type tag = type::keyword;
-  json_number number;  ///< of a number; 0 or 1 of a boolean
-  std::string keyword; ///< of a keyword: the whole string in NFC, at most keyword_bytes_max bytes
+  json_number number;      ///< of a number; 0 or 1 of a boolean
+  std::string keyword;     ///< of a keyword: the whole string in NFC, at most keyword_bytes_max bytes
+  std::uint32_t times = 1; ///< how many equal numbers of a very long array it stands for
 
   friend bool operator==(const field_fact&, const field_fact&) = default;
 };

@@ -29,7 +29,7 @@ public:
     source.value_of = [&docs = plan_.index.docs, d](doc_id) -> const blob& { return docs.at(d).value; };
     alone_.inverted().set_source(std::move(source));
     alone_.put(0, plan_.index.content_of(value));
-    return alone_.matches_at_least({.query = &filter_}, 1);
+    return alone_.matches_at_least({.query = &filter_, .words = &plan_.words()}, 1);
   }
 
 private:
@@ -46,8 +46,8 @@ search_result page_of_matches(const search_plan& plan, const key_ranges::range& 
   match_check check{plan};
   search_result out;
   std::size_t bytes = 0;
-  const auto proposed =
-      matches_within(plan.index, *plan.view(), plan.filter.tree.value(), key_ranges::union_of({keys}));
+  const auto proposed = matches_within(plan.index, *plan.view(), plan.words(), plan.filter.tree.value(),
+                                       key_ranges::union_of({keys}));
   const auto offer = [&](doc_id d) {
     plan.pacing.spend(30);
     const auto stored = plan.index.docs.at(d);

@@ -40,8 +40,9 @@ result<engine> engine::make(engine_settings settings, std::shared_ptr<analyzer> 
     auto text = text_index::make(*settings.text, std::move(words));
     if (!text) return text.error();
     parts->text = std::move(*text);
-    parts->text->inverted().set_source(
-        {parts->values(), settings.searched.empty(), settings.ordered_facts_min});
+    parts->text->inverted().set_source({parts->values(), settings.searched.empty(),
+                                        settings.ordered_facts_min,
+                                        std::bind_front(&engine_indexes::content_of, parts.get())});
   }
   parts->settings = std::move(settings);
   engine made{std::move(parts)};

@@ -1,4 +1,5 @@
 #include "search/engine/hit_highlights.hpp"
+#include "search/engine/hit_position.hpp"
 #include "search/engine/stages.hpp"
 
 namespace troupe::search {
@@ -23,8 +24,9 @@ search_result engine::search(const search_request& request, const key_ranges* re
   auto plan = prepare({indexes(), request, readable, space ? *space : own});
   if (!plan) return plan.error();
   prefer_complete_matches({&*plan, 1});
+  if (auto gone = prepare_pages(request, {&*plan, 1})) return *std::move(gone);
   auto ranked = rank({&*plan, 1});
-  return ranked ? present({&*plan, 1}, std::move(*ranked), request.offset) : ranked.error();
+  return ranked ? present({&*plan, 1}, std::move(*ranked), request.offset, request.limit) : ranked.error();
 }
 
 std::vector<mistyped_word> engine::mistyped_words(const search_request& request, const key_ranges* readable,

@@ -36,11 +36,11 @@ void narrow(const search_plan& p, const sort_key& key, std::span<const scored_do
 
 /// Among many, the first ones are soon met in the order of the keys. Gives up long before it has cost as much
 /// as comparing all.
-bool choose_among_first_keys(const search_plan& p, slot_choice& choice) {
+bool choose_among_first_keys(const search_plan& p, slot_choice& choice, std::string_view from) {
   auto steps = choice.undecided.count() / 4;
   if (steps < choice.wanted) return false;
   std::vector<slot_t> first;
-  p.index.docs.each_from(p.request.prefix, [&](doc_id d) {
+  p.index.docs.each_from(std::max<std::string_view>(p.request.prefix, from), [&](doc_id d) {
     p.pacing.spend(20);
     if (const auto s = p.slots().slot_of(d); s && choice.undecided.contains(*s)) first.push_back(*s);
     return first.size() < choice.wanted && --steps > 0;
@@ -50,8 +50,14 @@ bool choose_among_first_keys(const search_plan& p, slot_choice& choice) {
   return true;
 }
 
-void choose_by_key(const search_plan& p, slot_choice& choice) {
-  if (choose_among_first_keys(p, choice)) return;
+/// Chooses among the keys from `from` on.
+void choose_by_key(const search_plan& p, slot_choice& choice, std::string_view from = {}) {
+  if (choose_among_first_keys(p, choice, from)) return;
+  if (!from.empty())
+    choice.undecided.erase_if([&](slot_t s) {
+      p.pacing.spend(20);
+      return p.index.docs.at(p.slots().doc(s)).key < from;
+    });
   leading_slots<std::string_view> leading{choice.wanted, false};
   choice.undecided.each([&](slot_t s) {
     p.pacing.spend(20);
@@ -70,6 +76,55 @@ sort_value order_value(const ranked_hit& r, const sort_key& key) {
     return sort_value_of(p.inverted(), p.pacing, key, p.slot_of(r.doc), or_null(p.order.alphabet));
   const auto metres = p.filter.places->distance_of(p.slot_of(r.doc), *p.request.near);
   return metres ? sort_value{sort_value::kind::number, *metres} : sort_value{};
+}
+
+double score_in(const search_plan& p, std::span<const scored_doc> scored, slot_t s) {
+  const auto known =
+      std::ranges::lower_bound(scored, s, {}, [&](const scored_doc& one) { return p.slot_of(one.doc); });
+  return known != scored.end() && known->doc == p.slots().doc(s) ? known->score : 0;
+}
+
+/// Chooses among slots that the sort keys before `level` find equal.
+void choose_first(const search_plan& p, std::size_t level, std::span<const scored_doc> scored,
+                  slot_choice& choice) {
+  for (const auto& key : std::span{p.order.keys}.subspan(level))
+    if (choice.undecided.count() > choice.wanted) narrow(p, key, scored, choice);
+  choose_by_key(p, choice);
+}
+
+/// As remove_up_to(), for any sort key.
+slot_set take_ties(const search_plan& p, const sort_key& key, const sort_value& bound,
+                   std::span<const scored_doc> scored, slot_choice& choice) {
+  if (!key.field.starts_with('@'))
+    return remove_up_to(p.inverted(), p.pacing, key, bound, choice, or_null(p.order.alphabet),
+                        p.view()->requests());
+  slot_set ties(p.slots().end());
+  if (is_score(key) && scored.empty()) {
+    const auto order = compare({sort_value::kind::number, 0.0}, bound, key.descending);
+    if (std::is_eq(order)) ties = choice.undecided;
+    if (!std::is_gt(order)) choice.undecided.clear();
+    return ties;
+  }
+  choice.undecided.erase_if([&](slot_t s) {
+    p.pacing.spend(100);
+    const ranked_hit hit{
+        .plan = &p, .doc = p.slots().doc(s), .score = is_score(key) ? score_in(p, scored, s) : 0};
+    const auto order = compare(order_value(hit, key), bound, key.descending);
+    if (std::is_eq(order)) ties.insert(s);
+    return !std::is_gt(order);
+  });
+  return ties;
+}
+
+/// Chooses the first slots that follow a position. The sort keys before `level` find them equal to it.
+void choose_after(const search_plan& p, const hit_position& after, std::size_t level,
+                  std::span<const scored_doc> scored, slot_choice& choice) {
+  if (level == p.order.keys.size()) return choose_by_key(p, choice, after.key + '\0');
+  slot_choice ties{choice.wanted, take_ties(p, p.order.keys[level], after.values[level], scored, choice)};
+  choose_after(p, after, level + 1, scored, ties);
+  choice.wanted -= ties.chosen.size();
+  choice.chosen = std::move(ties.chosen);
+  if (choice.wanted > 0) choose_first(p, level, scored, choice);
 }
 
 } // namespace
@@ -105,17 +160,17 @@ hit_list first_by_keys(const search_plan& p, slot_set among, std::size_t depth,
                        std::span<const scored_doc> scored) {
   if (depth == 0) return {};
   slot_choice choice{depth, std::move(among)};
-  for (const auto& key : p.order.keys)
-    if (choice.undecided.count() > choice.wanted) narrow(p, key, scored, choice);
-  choose_by_key(p, choice);
+  // All other hits follow the pinned ones.
+  if (const auto& after = p.order.after; after && after->pin == 0)
+    choose_after(p, *after, 0, scored, choice);
+  else
+    choose_first(p, 0, scored, choice);
   hit_list hits(choice.chosen.size(), {&p});
   for (std::size_t i = 0; i < hits.size(); ++i) {
     p.pacing.spend(300);
     const auto s = choice.chosen[i];
     hits[i].doc = p.slots().doc(s);
-    const auto known =
-        std::ranges::lower_bound(scored, s, {}, [&](const scored_doc& one) { return p.slot_of(one.doc); });
-    if (known != scored.end() && known->doc == hits[i].doc) hits[i].score = known->score;
+    hits[i].score = score_in(p, scored, s);
     set_order_values(hits[i]);
   }
   std::sort(hits.begin(), hits.end(), [&](const ranked_hit& a, const ranked_hit& b) {

@@ -14,7 +14,8 @@ void set_order_values(ranked_hit& r);
 /// ordered by score, not being ranked_hit::is_partial and needing fewer corrections count before the score.
 bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys = true);
 /// Returns the first `depth` of these slots, ordered by the plan's sort keys and then by key. `scored` has
-/// the scores, in the order of their slots; a document that it lacks scores 0.
+/// the scores, in the order of their slots; a document that it lacks scores 0. With planned_order::after,
+/// only the slots that follow it count.
 hit_list first_by_keys(const search_plan& p, slot_set among, std::size_t depth,
                        std::span<const scored_doc> scored);
 /// Merges sorted lists of hits of these plans, and returns the first `depth`, which it moves out of the

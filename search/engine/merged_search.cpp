@@ -2,6 +2,7 @@
 
 #include "command/check_search.hpp"
 #include "search/engine/hit_order.hpp"
+#include "search/engine/hit_position.hpp"
 #include "search/engine/stages.hpp"
 #include "search/engine/vector_hits.hpp"
 
@@ -107,11 +108,12 @@ search_result merged_search(const search_request& request, std::span<search_sour
   }
   if (!plans) return plans.error();
   prefer_complete_matches(*plans);
+  if (auto gone = prepare_pages(request, *plans)) return *std::move(gone);
   if (request.mode != search_mode::text && wants_relevant(plans->front()))
     for (const auto least = least_relevant_similarity(*plans); auto& one : sources)
       one.request.min_similarity = least;
   auto ranked = rank(*plans);
-  return ranked ? present(*plans, std::move(*ranked), request.offset) : ranked.error();
+  return ranked ? present(*plans, std::move(*ranked), request.offset, request.limit) : ranked.error();
 }
 
 } // namespace troupe::search

@@ -71,6 +71,7 @@ public:
       visit(child, negated, is_required && n.tag == kind::all_of,
             is_choice ? n.children : std::span<const query_node>{});
     }
+    if (n.tag == kind::keyword && is_ordered(n)) check_order(n);
     if (n.field.empty() ||
         (is_required && n.op != sign::not_equal && depth_ == scrutiny::of_search_with_hits))
       return;
@@ -142,6 +143,23 @@ private:
               comparison_with(
                   n, {typed.value, 0, has.string ? facet_value::type::string : facet_value::type::number});
     add(cause::type, negated, n, text);
+  }
+
+  /// All times come before "yesterday", and "10" comes before "9".
+  void check_order(const query_node& n) {
+    constexpr std::size_t examined_strings_max = 16;
+    const bool is_change = depth_ == scrutiny::of_change;
+    const auto is_time = [](std::string_view text) { return parse_rfc3339(text).has_value(); };
+    std::string why;
+    if (values_.find_string(n.field, is_change ? strings_max() : examined_strings_max, is_time))
+      why = "the field has times; write one such as 2024-06-01, or now-7d without quotation marks";
+    else if (is_change && is_json_number(n.text) && values_.types_of(n.field).string)
+      why = R"(as text "10" comes before "9")";
+    else if (is_change && n.text.empty())
+      why = "that text is empty";
+    if (!why.empty())
+      found_.push_back(
+          {cause::order, true, comparison_with(n, {n.text}) + " compares with a text, but " + why, &n});
   }
 
   /// Booleans have no words, and numbers only their digits.

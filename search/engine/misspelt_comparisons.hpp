@@ -13,9 +13,10 @@ struct misspelt_comparison {
     type,        ///< The field never has this type, as in id="1" where ids are numbers.
     letter_case, ///< A string differs only in case, or in the spaces around it.
     quotes,      ///< The value goes on after a space, as in city=New York.
+    order,       ///< Strings are ordered where times or numbers may be meant. This one may match too much.
   };
   cause why;
-  bool widens = false;              ///< It was meant to exclude values, and excludes none.
+  bool widens = false;              ///< It may let more values pass than were meant.
   std::string text;                 ///< A message that names the comparison, and says what is wrong.
   const query_node* node = nullptr; ///< Points into the filter.
 };

@@ -4,6 +4,7 @@
 #include "search/engine/hit_groups.hpp"
 #include "search/engine/hit_highlights.hpp"
 #include "search/engine/hit_passages.hpp"
+#include "search/engine/hit_position.hpp"
 #include "search/engine/stages.hpp"
 #include "search/engine/warnings.hpp"
 
@@ -23,6 +24,7 @@ void fill_hit(const ranked_hit& r, const std::optional<meaning_scale>& scale, se
   hit.mod_revision = e.mod_revision;
   hit.type = e.type;
   hit.score = r.score;
+  if (p.order.mark) hit.position = position_of(r);
   hit.pinned = std::ranges::find(p.filter.pinned, r.doc) != p.filter.pinned.end();
   if (p.filter.places) hit.distance = p.filter.places->distance_of(p.slot_of(r.doc), *p.request.near);
   if (p.request.include_vectors && r.doc < p.index.value_embeddings.size())
@@ -63,8 +65,10 @@ void explain_hits(const search_plan& p, std::span<const ranked_hit> page, std::s
 
 } // namespace
 
-search_result present(std::span<const search_plan> plans, ranked_result ranked, std::size_t offset) {
+search_result present(std::span<const search_plan> plans, ranked_result ranked, std::size_t offset,
+                      std::size_t limit) {
   auto out = std::move(ranked.summary);
+  ranked.hits.resize(std::min(ranked.hits.size(), offset + limit));
   offset = std::min(offset, ranked.hits.size());
   // The followers of all groups are presented behind the page, and then moved into their groups.
   std::vector<hit_group> groups;

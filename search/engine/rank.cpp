@@ -33,7 +33,7 @@ hit_list first_matches(const search_plan& p, const slot_set* among, std::size_t 
     for (const auto& one : best.hits)
       hits.push_back({.plan = &p, .doc = one.doc, .score = one.score});
   } else {
-    const bool by_score = keys.front().field == sort_by_score && keys.front().descending;
+    const bool by_score = keys.front().field == sort_by_score && keys.front().descending && !p.order.after;
     if (!by_score) ask.hits_max = SIZE_MAX;
     const auto best = p.index.text->best_with_ties(ask);
     total = best.total;
@@ -56,21 +56,27 @@ hit_list first_matches(const search_plan& p, const slot_set* among, std::size_t 
 hit_list pinned_first(const search_plan& p, slot_set among, std::size_t depth, const hit_finder& first) {
   hit_list hits;
   slot_set pinned(p.slots().end());
-  for (const auto d : p.filter.pinned) {
+  const auto& after = p.order.after;
+  for (std::uint32_t pin = 0; const auto d : p.filter.pinned) {
     if (!among.contains(p.slot_of(d))) continue;
     among.erase(p.slot_of(d));
-    if (hits.size() == depth) continue;
+    ++pin;
+    const bool was_shown =
+        after && (after->pin == 0 || std::pair{pin, p.index.docs.at(d).key} <=
+                                         std::pair{after->pin, std::string_view{after->key}});
+    if (hits.size() == depth || was_shown) continue;
     pinned.insert(p.slot_of(d));
-    hits.push_back({&p, d});
+    hits.push_back({.plan = &p, .doc = d, .pin = pin});
   }
   if (hits.empty()) return first(among, depth);
   // Those that the query finds keep their scores.
   auto found = first(pinned, hits.size());
   std::ranges::sort(found, {}, &ranked_hit::doc);
-  for (std::uint32_t i = 0; i < hits.size(); ++i) {
-    const auto same = std::ranges::lower_bound(found, hits[i].doc, {}, &ranked_hit::doc);
-    if (same != found.end() && same->doc == hits[i].doc) hits[i] = *same;
-    hits[i].pin = i + 1;
+  for (auto& hit : hits) {
+    const auto same = std::ranges::lower_bound(found, hit.doc, {}, &ranked_hit::doc);
+    if (same == found.end() || same->doc != hit.doc) continue;
+    same->pin = hit.pin;
+    hit = *same;
   }
   if (hits.size() < depth) std::ranges::move(first(among, depth - hits.size()), std::back_inserter(hits));
   return hits;
@@ -98,7 +104,8 @@ engine_hits rank_among(const search_plan& p, const slot_set& found, const slot_s
     first = [&p, unpinned = std::move(first)](const slot_set& among, std::size_t depth) {
       return pinned_first(p, among, depth, unpinned);
     };
-  auto hits = p.request.distinct.empty() ? first(reachable, page_end(p.request)) : hit_list{};
+  const bool only_counts = p.request.limit == 0 && p.request.query.empty() && !p.wants_vectors();
+  auto hits = p.request.distinct.empty() && !only_counts ? first(reachable, page_end(p.request)) : hit_list{};
   return {.hits = std::move(hits), .total = found.count(), .found = found, .first = std::move(first)};
 }
 
@@ -171,27 +178,26 @@ void mark_partial_matches(const search_plan& p, engine_hits& found) {
     };
 }
 
-void add_facets(std::span<const search_plan> plans, std::span<counted_slots> matches, search_result& out) {
+result<void> add_facets(std::span<const search_plan> plans, std::span<counted_slots> matches,
+                        search_result& out) {
   for (const auto& facet : plans.front().request.facets) {
     for (std::size_t i = 0; i < plans.size(); ++i) {
       matches[i].is_listed = nullptr;
       if (!facet.query.empty())
         matches[i].is_listed = facet_query{facet.query, plans[i].words(), plans[i].pacing};
     }
-    auto counts = count_facet(matches, plans.front().pacing, facet.field, facet.limit);
-    out.facets.push_back({facet.field, std::move(counts.values)});
-    if (!counts.range) continue;
-    const auto exact = [](json_number number) {
-      return number.beyond != 0 ? to_text(number) : std::string{};
-    };
-    const auto [least, most] = *counts.range;
-    out.facet_stats.push_back({facet.field, least.nearest, most.nearest, exact(least), exact(most)});
+    auto counts = count_facet(matches, plans.front().pacing, facet);
+    if (!counts) return counts.error();
+    out.facets.push_back(std::move(counts->entries));
+    if (counts->numbers) out.facet_stats.push_back(*std::move(counts->numbers));
   }
+  return {};
 }
 
 /// Counts the groups and the facets over all engines, since a value may occur in several. With groups, it
 /// also sets the hits of each engine.
-void count_together(std::span<const search_plan> plans, std::span<engine_hits> all, ranked_result& out) {
+result<void> count_together(std::span<const search_plan> plans, std::span<engine_hits> all,
+                            ranked_result& out) {
   const auto& request = plans.front().request;
   std::vector<counted_slots> matches;
   matches.reserve(plans.size());
@@ -208,8 +214,9 @@ void count_together(std::span<const search_plan> plans, std::span<engine_hits> a
       all[i].hits = first_of_groups(own, own.found, 1, page_end(request));
     }
   }
-  add_facets(plans, matches, out.summary);
+  auto counted = add_facets(plans, matches, out.summary);
   if (!request.group_size) out.grouped.clear();
+  return counted;
 }
 
 } // namespace
@@ -233,7 +240,9 @@ or_refusal<ranked_result> rank(std::span<const search_plan> plans) {
     warnings.add(p.index.text ? request_warnings(p) : std::vector<std::string>{});
     all.push_back(std::move(*found));
   }
-  if (!request.distinct.empty() || !request.facets.empty()) count_together(plans, all, out);
+  if (!request.distinct.empty() || !request.facets.empty())
+    if (const auto counted = count_together(plans, all, out); !counted)
+      return bad_search("facets", counted.error().detail);
   if (plans.size() == 1) {
     out.hits = std::move(all.front().hits);
   } else {

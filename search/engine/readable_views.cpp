@@ -22,7 +22,7 @@ doc_set documents_in(const view_scope& scope, const engine_indexes& index, analy
   if (scope.token_filter.empty()) return index.docs.with_keys(scope.keys, pacing);
   const auto filter = tree_of_token_filter(scope.token_filter, words, pacing);
   std::vector<doc_id> found;
-  matches_within(index, whole, filter, scope.keys).each([&](slot_t s) {
+  matches_within(index, whole, words, filter, scope.keys).each([&](slot_t s) {
     pacing.spend(50);
     const auto d = whole.index().slots().doc(s);
     if (scope.keys.contains(index.docs.at(d).key)) found.push_back(d);
@@ -66,7 +66,7 @@ const index_view& readable_views::of(const view_scope& scope, const engine_index
     const auto passing = [&](const slot_set& added) {
       if (scope.token_filter.empty()) return added;
       const auto filter = tree_of_token_filter(scope.token_filter, words, pacing);
-      return index.text->slots_matching({.query = &filter, .view = &whole, .among = &added});
+      return index.text->slots_matching({.query = &filter, .view = &whole, .among = &added, .words = &words});
     };
     if (one->view.catch_up([&](doc_id d) { return scope.keys.contains(index.docs.at(d).key); },
                            std::cref(passing))) {

@@ -1,6 +1,8 @@
 // Warnings about names in a search that were probably meant otherwise.
 
+#include "base/rfc3339.hpp"
 #include "base/utf8.hpp"
+#include "command/facet_options.hpp"
 #include "search/engine/misspelt_comparisons.hpp"
 #include "search/engine/warnings.hpp"
 #include "search/words/query_scanner.hpp"
@@ -66,7 +68,7 @@ public:
                         bool with_strings) {
     for (const auto& child : tree.children)
       check_conditions(child, values, finds, with_strings);
-    if (tree.tag == query_node::type::time) check_unix_times(tree.field, values);
+    if (tree.tag == query_node::type::time) check_unix_times("filter", tree.field, values);
     const auto advice = tree.tag == query_node::type::keyword ? advice_for_string(tree.text) : "";
     if (advice.empty() || !with_strings) return;
     auto equal = tree;
@@ -78,11 +80,31 @@ public:
   }
 
   /// `year<now-1y` holds for 2024 and for 20240601, which are seconds of 1970.
-  void check_unix_times(const std::string& field, const field_values& values) {
+  void check_unix_times(const std::string& part, const std::string& field, const field_values& values) {
     if (!values.find_number(field, [](double one) { return one > 1e8; }) &&
         values.find_number(field, [](double one) { return one > 0; }) && is_first("time", field))
-      out_.push_back("filter: the numbers in " + shown(field) +
+      out_.push_back(part + ": the numbers in " + shown(field) +
                      " are compared as Unix times, and all are before 1974");
+  }
+
+  /// Buckets and statistics pass over the values of other types.
+  void check_facet(const facet_request& facet, field_values& values) {
+    check_field("facets", facet.field);
+    const auto lacks_numbers = [&](const std::string& field) {
+      return values.has_field(field) && !values.types_of(field).number;
+    };
+    for (const auto& field : summarised_fields(facet)) {
+      check_field("facets", field);
+      if (lacks_numbers(field)) add("facets: " + shown(field) + " has no numbers for stats");
+    }
+    if (facet.by.empty()) return;
+    const bool by_time = std::holds_alternative<time_unit>(read_bucket_size(facet.by).value());
+    if (by_time) check_unix_times("facets", facet.field, values);
+    constexpr std::size_t strings_max = 4'096;
+    const auto is_time = [](std::string_view text) { return parse_rfc3339(text).has_value(); };
+    if (lacks_numbers(facet.field) && !(by_time && values.find_string(facet.field, strings_max, is_time)))
+      add("facets: " + shown(facet.field) + " has no " + (by_time ? "times such as 2024-06-01" : "numbers") +
+          " for buckets");
   }
 
   void add(std::string text) { out_.push_back(std::move(text)); }
@@ -95,14 +117,14 @@ private:
   }
 
   bool is_first(std::string_view part, std::string_view name) {
-    const std::pair one{part, name};
+    const std::pair one{part, std::string{name}};
     if (out_.size() == search_warnings_max || std::ranges::find(seen_, one) != seen_.end()) return false;
     seen_.push_back(one);
     return true;
   }
 
   known_fields known_;
-  std::vector<std::pair<std::string_view, std::string_view>> seen_;
+  std::vector<std::pair<std::string_view, std::string>> seen_;
   std::vector<std::string> out_;
 };
 
@@ -162,8 +184,12 @@ std::vector<std::string> request_warnings(const search_plan& p) {
   if (p.filter.tree) list.check_fields("filter", *p.filter.tree);
   for (const auto& key : p.order.asked)
     if (!key.field.starts_with('@')) list.check_field("sort", key.field);
-  for (const auto& facet : request.facets)
-    list.check_field("facets", facet.field);
+  if (!request.facets.empty()) {
+    field_values values{p.pacing};
+    values.add(p.inverted(), p.view()->visible());
+    for (const auto& facet : request.facets)
+      list.check_facet(facet, values);
+  }
   if (!request.distinct.empty()) list.check_field("distinct", request.distinct);
   for (const auto& path : request.select)
     list.check_field("select", path, true);

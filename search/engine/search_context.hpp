@@ -38,11 +38,11 @@ public:
   /// Returns a request for the readable documents that match `wanted` in any field, and are in `among` unless
   /// that is null. It points to its arguments.
   text_request matching(const query_node& wanted, const slot_set* among = nullptr) const {
-    return {.query = &wanted, .view = view(), .among = among};
+    return {.query = &wanted, .view = view(), .among = among, .words = &words()};
   }
   /// Returns the same as matching(), but for the fields that the search names, if it names any.
   text_request matching_in_fields(const query_node& wanted, const slot_set* among) const {
-    return {.query = &wanted, .fields = &fields, .view = view(), .among = among};
+    return {.query = &wanted, .fields = &fields, .view = view(), .among = among, .words = &words()};
   }
   /// Parses the query in the query language and adds synonyms to it, or returns the syntax error.
   std::variant<query_node, query_problem> read_query() const;

@@ -57,12 +57,23 @@ struct planned_filter {
   }
 };
 
+/// What decides the place of a hit among others.
+struct hit_position {
+  std::uint32_t order_mark = 0; ///< the planned_order::mark of its search
+  std::uint32_t pin = 0;        ///< as in ranked_hit
+  std::vector<sort_value> values;
+  std::string key;
+};
+
 struct planned_order {
   std::vector<sort_key> asked; ///< the sort keys of the request; empty: by score
   /// `asked`, or the score if that is empty, followed by the tie-break. Without a tie-break it equals
   /// `asked`.
   std::vector<sort_key> keys;
   std::optional<collation> alphabet; ///< orders strings; none: the default order
+  // prepare_pages() sets these two.
+  std::optional<std::uint32_t> mark; ///< differs between orders; none: hits get no positions
+  std::optional<hit_position> after; ///< only what follows it is a hit
 
   /// Returns whether the order depends on scores, so that they have to be computed.
   bool has_scores() const {
@@ -141,9 +152,10 @@ struct ranked_result {
   std::vector<grouped_matches> grouped; ///< one for each plan; empty without search_request::group_size
 };
 
-/// Returns how many hits have to be ranked: those of the page and all before it.
+/// Returns how many hits have to be ranked: those of the page and all before it. Without a page it is still
+/// one, since the first hit decides the corrections, and the nearest vector what is relevant.
 inline std::size_t page_end(const search_request& request) {
-  return std::size_t{request.offset} + request.limit;
+  return std::max<std::size_t>(1, std::size_t{request.offset} + request.limit);
 }
 
 } // namespace troupe::search

@@ -14,6 +14,10 @@ namespace {
 constexpr std::size_t bytes_per_index = 1024 * 1024;
 constexpr std::size_t document_cost = 1024;
 
+extracted content_in(const document& d, const collection_settings& fields) {
+  return extract(d, searched_names(fields), html_fields(fields), {}, infix_names(fields));
+}
+
 } // namespace
 
 value_filter value_filter::for_tokens() {
@@ -37,8 +41,7 @@ result<query_node> value_filter::parse(std::string_view filter) {
 doc_id value_filter::document_of(const key_value& value, const collection_settings& fields) {
   for (doc_id d = 0; d < documents_.size(); ++d)
     if (documents_[d].first == value.mod_revision && documents_[d].second == value.key) return d;
-  auto content = extract({value.key, value.value.loaded().view(), value.type, value.mod_revision},
-                         searched_names(fields), html_fields(fields), {}, infix_names(fields));
+  auto content = content_in({value.key, value.value.loaded().view(), value.type, value.mod_revision}, fields);
   if (is_for_tokens_) content.texts.clear();
   newest_ = 1 - newest_;
   // Only at every second value: two large ones would drive each other out.
@@ -57,11 +60,14 @@ doc_id value_filter::document_of(const key_value& value, const collection_settin
 bool value_filter::matches(const query_node& filter, const key_value& value,
                            const collection_settings& fields) {
   const auto document = document_of(value, fields);
-  // Only this document's result counts, so the long strings of the other one need not be its own.
-  index_->inverted().set_source({[&](doc_id) -> const blob& { return value.value; }, fields.fields.empty()});
-  text_request ask;
-  ask.query = &filter;
-  return index_->matches(ask).contains(document);
+  // The source has only this value, so the other document is left out.
+  auto& inverted = index_->inverted();
+  inverted.set_source({.value_of = [&](doc_id) -> const blob& { return value.value; },
+                       .searches_all_fields = fields.fields.empty(),
+                       .content_of = [&](const search::document& d) { return content_in(d, fields); }});
+  slot_set only(inverted.slots().end());
+  only.insert(inverted.slots().slot_of(document).value());
+  return index_->slots_matching({.query = &filter, .among = &only, .words = &index_->words()}).count() > 0;
 }
 
 } // namespace troupe::search

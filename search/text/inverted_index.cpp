@@ -86,8 +86,9 @@ void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, cons
   for (auto& f : facts)
     sorted.push_back(&f);
   std::sort(sorted.begin(), sorted.end(), [](auto* a, auto* b) { return order_of(*a) < order_of(*b); });
-  sorted.erase(std::unique(sorted.begin(), sorted.end(), [](auto* a, auto* b) { return *a == *b; }),
-               sorted.end());
+  // Equal numbers stay, because each counts for a sum.
+  const auto is_repeated = [](auto* a, auto* b) { return a->tag != field_fact::type::number && *a == *b; };
+  sorted.erase(std::unique(sorted.begin(), sorted.end(), is_repeated), sorted.end());
   std::vector<field_number> columns;
   std::vector<field_number> column_of;
   std::size_t keyword_bytes = 0;
@@ -106,7 +107,8 @@ void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, cons
     whole_texts_.add(slots_, hash, s);
   const auto shared = keyword_table::is_worth_sharing(value, keyword_bytes) ? value : blob{};
   for (std::size_t i = 0; i < sorted.size(); ++i)
-    columns_.add(slots_, s, column_of[i], *sorted[i], shared, replaced);
+    for (auto times = sorted[i]->times; times > 0; --times)
+      columns_.add(slots_, s, column_of[i], *sorted[i], shared, replaced);
   reset_scratch();
 }
 

@@ -212,7 +212,9 @@ std::vector<facet_value> text_index::facets(std::string_view field, const doc_se
                                             std::size_t limit) const {
   const auto among = slots_of(over, impl_->index.slots());
   const counted_slots counted{&impl_->index, &among};
-  return count_facet({&counted, 1}, {}, field, limit).values;
+  return count_facet({&counted, 1}, {}, {std::string{field}, static_cast<std::uint32_t>(limit)})
+      .value()
+      .entries.values;
 }
 
 std::vector<std::vector<score_addend>> text_index::explain(const text_request& ask,

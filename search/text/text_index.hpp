@@ -59,6 +59,7 @@ struct text_request {
   /// Multiply the scores, which are 1 for a query without words. Null: there are none.
   const score_boosts* boosts = nullptr;
   std::vector<plan_step>* steps = nullptr; ///< If set, it gets the steps of the conditions on fields.
+  analyzer* words = nullptr; ///< of this thread; a query with a condition on an element needs it
 };
 
 struct similar_words {

@@ -361,7 +361,8 @@ private:
   condition between_predicate(bool negated, bool capitals) {
     const auto low = in_.value();
     const auto high = in_.take_any_case("AND") ? in_.value() : std::nullopt;
-    if (low && high && is_ordered(*low) && is_ordered(*high)) {
+    const auto is_bound = [](const lexeme& value) { return is_ordered(value) || !is_bare(value); };
+    if (low && high && is_bound(*low) && is_bound(*high)) {
       out_.open();
       if (negated) out_.has();
       out_.negated_if(negated, [&] { write({*low, *high}, true, true); });
@@ -369,9 +370,8 @@ private:
       return done();
     }
     if (!capitals) return no_condition{};
-    return query_problem{
-        "BETWEEN needs two numbers or times, as in price BETWEEN 1 AND 5, which is price>=1 price<=5.",
-        out_.name().begin, in_.at()};
+    return query_problem{"BETWEEN needs two numbers, times or quoted strings, as in price BETWEEN 1 AND 5.",
+                         out_.name().begin, in_.at()};
   }
 
   query_scanner in_;

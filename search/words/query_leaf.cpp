@@ -193,13 +193,12 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
     return node;
   }
   if (ordered && is_relative_time(value)) return relative_time_leaf(std::move(node), value, now_ms);
-  if (ordered)
-    return problem(op.text +
-                       " compares with a number, such as 20 or 1.5e3, or with a time, such as 2024-06-01, "
-                       "2024-06-01T12:00:00Z or now-7d.",
+  if (ordered && !node.quoted)
+    return problem(op.text + " compares with a number, such as 20 or 1.5e3, with a time, such as 2024-06-01, "
+                             "2024-06-01T12:00:00Z or now-7d, or with a string in quotation marks.",
                    value.begin, value.end);
   if (const bool truth = ascii::equal_ignoring_case(value.text, "true");
-      bare && (truth || ascii::equal_ignoring_case(value.text, "false"))) {
+      bare && !ordered && (truth || ascii::equal_ignoring_case(value.text, "false"))) {
     node.tag = type::boolean;
     node.number = truth ? 1 : 0;
     node.text = value.text;

@@ -3,8 +3,10 @@
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
 #include "command/limits.hpp"
+#include "search/documents/json_scanner.hpp"
 #include "search/words/conditions.hpp"
 #include "search/words/connectives.hpp"
+#include "search/words/element_braces.hpp"
 #include "search/words/filter_array.hpp"
 #include "search/words/query_scanner.hpp"
 
@@ -59,7 +61,11 @@ public:
     }
     while (true) {
       skip_space();
-      if (at_ == text_.size()) break;
+      if (at_ == text_.size() && elements_.empty()) break;
+      if (at_ == text_.size()) {
+        close_element();
+        continue;
+      }
       const auto begin = at_;
       const auto bad = read_one();
       const auto end = bad ? std::max<std::size_t>(begin, bad->end) : at_;
@@ -119,12 +125,47 @@ private:
   /// Whether the last lexeme ends here.
   bool touches_last() const { return !out_.empty() && out_.back().end == at_; }
 
+  /// Returns the name of the element whose condition begins at `at`. In a query, `os.{path,name}` is words.
+  std::optional<lexeme> element_at(std::size_t at) const {
+    auto name = element_opening({text_near(at), at});
+    if (!name || is_filter_) return name;
+    const auto inside =
+        text_.substr(name->end, closing_brace(text_, name->end).value_or(name->end) - name->end);
+    return std::ranges::any_of(inside, is_condition_sign) ? name : std::nullopt;
+  }
+
+  /// The text then ends before the closing brace, so that no value and no word can reach beyond it.
+  std::optional<query_problem> open_element(lexeme name) {
+    if (name.text.empty() || name.text.size() > field_bytes_max)
+      return problem("A field's name has 1 to " + std::to_string(field_bytes_max) + " bytes.", name.begin,
+                     name.end);
+    if (elements_.size() == element_depth_max)
+      return problem("Braces are nested too deeply: at most " + std::to_string(element_depth_max) + ".",
+                     name.begin, name.end);
+    const auto end = closing_brace(text_, name.end);
+    if (!end)
+      return problem("This brace, or a quotation mark behind it, is never closed.", name.end - 1, name.end);
+    at_ = name.end;
+    add(type::open, name.begin, name.text);
+    elements_.push_back({std::move(name), out_.size(), std::exchange(text_, text_.substr(0, *end))});
+    return std::nullopt;
+  }
+  void close_element() {
+    const auto& element = elements_.back();
+    qualify_names(element.name, std::span{out_}.subspan(element.first_inside));
+    text_ = element.text_around;
+    elements_.pop_back();
+    ++at_;
+    add(type::close, at_ - 1, "}");
+  }
+
   std::optional<query_problem> read_one() {
     const auto begin = at_;
     // The value of a comparison is read as one word, signs and colons included.
     const bool value = last_is(type::compare);
     const char c = text_[at_];
     if (has_conditions_ && !value && !last_is(type::colon) && field_depth_ == 0) {
+      if (auto name = element_at(at_)) return open_element(*std::move(name));
       auto read = condition_at(at_);
       if (auto* wrong = std::get_if<query_problem>(&read); wrong != nullptr && is_filter_)
         return std::move(*wrong);
@@ -188,7 +229,7 @@ private:
     query_scanner in{text_, at_ + 1};
     const auto name = in.name();
     if (!name) return false;
-    if (binds_at(in.at()) || !in.comparison().empty()) return true;
+    if (binds_at(in.at()) || !in.comparison().empty() || element_at(at_ + 1)) return true;
     return is_filter_ && (text_[at_] == '+' || name->tag == type::quoted ||
                           !std::holds_alternative<no_condition>(condition_at(at_ + 1)));
   }
@@ -252,7 +293,14 @@ private:
     return std::nullopt;
   }
 
-  std::string_view text_;
+  struct open_braces {
+    lexeme name;
+    std::size_t first_inside; ///< among the lexemes
+    std::string_view text_around;
+  };
+
+  std::string_view text_; ///< up to the end of the innermost open element
+  std::vector<open_braces> elements_;
   filter_usage* usage_; ///< null: it is not the filter of a search
   bool is_filter_;
   bool has_conditions_;

@@ -13,8 +13,8 @@ namespace troupe::search {
 
 struct lexeme {
   enum class type : std::uint8_t {
-    open,    ///< (
-    close,   ///< )
+    open,    ///< (, or `name.{` with the name as its text
+    close,   ///< ), or the brace of such a name with itself as its text
     minus,   ///< - that excludes the next item
     both,    ///< AND
     either,  ///< OR

@@ -21,7 +21,7 @@ namespace {
 ///   any     = all { "OR" all }
 ///   all     = item { [ "AND" ] item }
 ///   item    = [ "-" | "NOT" ] ( "(" any ")" | word | quoted | name ":" ( word | quoted | "(" any ")" ) |
-///   "has:" name | name op value )
+///   "has:" name | name op value | name ".{" any "}" )
 class parser {
 public:
   enum class purpose { query, boost, filter, search_filter, whole_filter };
@@ -137,7 +137,7 @@ private:
     auto wanted = [](const query_node& n) { return !n.negated; };
     auto empty = [](const query_node& n) { return n.tag == node_type::nothing; };
     if (std::ranges::none_of(items, wanted)) {
-      if (purpose_ == purpose::query)
+      if (purpose_ == purpose::query && open_elements_ == 0)
         return fail("This only excludes: add something to look for, or * for everything else.", begin, end);
       query_node all;
       all.begin = begin;
@@ -183,7 +183,7 @@ private:
 
   parsed read_positive(std::size_t depth) {
     const auto& first = now();
-    if (first.tag == type::open) return read_group(depth);
+    if (first.tag == type::open) return first.text.empty() ? read_group(depth) : read_element(depth);
     if (first.tag == type::compare)
       return fail(first.text +
                       " needs a field's name in front of it; put it into quotation marks to look for it.",
@@ -202,11 +202,17 @@ private:
                   open.begin, open.end);
     ++at_;
     if (now().tag == type::end) return fail("This parenthesis is never closed.", open.begin, open.end);
+    const bool has_braces = !open.text.empty();
     if (now().tag == type::close)
-      return fail("There is nothing inside these parentheses.", open.begin, now().end);
+      return fail(has_braces ? "There is nothing inside these braces."
+                             : "There is nothing inside these parentheses.",
+                  open.begin, now().end);
     auto inside = read_any(depth + 1);
     if (!inside) return std::nullopt;
-    if (now().tag != type::close) return fail("This parenthesis is never closed.", open.begin, open.end);
+    if (has_braces && now().text.empty())
+      return fail("This parenthesis closes nothing.", now().begin, now().end);
+    if (now().tag != type::close || (!has_braces && !now().text.empty()))
+      return fail("This parenthesis is never closed.", open.begin, open.end);
     if (open.opens_range)
       inside->is_range =
           inside->children.size() == 2 && inside->children.back().op != query_node::comparison::not_equal;
@@ -214,6 +220,18 @@ private:
     inside->end = now().end;
     ++at_;
     return inside;
+  }
+
+  parsed read_element(std::size_t depth) {
+    auto element = group(node_type::element, {}, now().begin, 0);
+    element.text = now().text;
+    ++open_elements_;
+    auto inside = read_group(depth);
+    --open_elements_;
+    if (!inside || inside->tag == node_type::nothing) return inside;
+    element.end = inside->end;
+    element.children.push_back(*std::move(inside));
+    return counted(std::move(element), 1);
   }
 
   /// Checks the field name in front of a colon or comparison. False after an error, which is then in
@@ -323,6 +341,7 @@ private:
   std::size_t nodes_ = 0;
   std::size_t fuzzy_ = 0;
   std::size_t prefixes_ = 0;
+  std::size_t open_elements_ = 0;
   std::string field_; ///< in front of the parentheses that are being read
   std::optional<query_problem> problem_;
 };

@@ -31,9 +31,10 @@ struct query_node {
     number,    ///< field op number; or field op text, if there is one
     time,      ///< field op number, in microseconds since 1970; of strings and of Unix times
     boolean,   ///< field = true or false (number 1 or 0); or field = text, if there is one
-    keyword,   ///< field = text: the whole string of the field, in NFC
+    keyword,   ///< field op text: the whole string of the field, in NFC
     has_field, ///< the field has a value, or a field inside it has
-    nothing,   ///< matches no document (a word without terms)
+    element, ///< text: a field, of which one object has to match the only child; its fields have whole paths
+    nothing, ///< matches no document (a word without terms)
     everything ///< matches each document (an empty filter)
   };
   enum class comparison : std::uint8_t { equal, not_equal, less, less_equal, greater, greater_equal };
@@ -96,6 +97,7 @@ inline bool has_condition(const query_node& tree) {
 /// Limits of one query, beside limits::search_query_bytes_max. A query beyond them is refused as too complex.
 inline constexpr std::size_t query_nodes_max = 256;
 inline constexpr std::size_t query_depth_max = 32;
+inline constexpr std::size_t element_depth_max = 8;
 /// Fuzzy words and prefixes are compared with the whole dictionary, so there are fewer of them.
 inline constexpr std::size_t query_fuzzy_max = 8;
 inline constexpr std::size_t query_prefixes_max = 32;

@@ -117,6 +117,19 @@ TEST_F(call_clusters, a_user_who_may_not_read_the_status_is_served_when_the_refu
   EXPECT_TRUE(std::holds_alternative<read_request>(one().body));
 }
 
+TEST_F(call_clusters, a_search_fails_rather_than_lose_an_option_on_its_way_to_an_older_node) {
+  x.node_answered(client_level_oldest, first_cluster);
+  search_request counts;
+  counts.facets = {{"agent"}};
+  auto sums = counts;
+  sums.facets.front().stats = {"cents"};
+  const auto refused = submit(sums);
+  submit(counts);
+  EXPECT_EQ(std::get<search_request>(one().body), counts);
+  collect();
+  EXPECT_EQ(failure_of(refused), failure_kind::invalid);
+}
+
 TEST_F(call_clusters, a_large_write_has_more_time_before_it_goes_to_another_node) {
   submit(put_of("k", std::string(1'000'000, 'v')), 10'000);
   x.ask_status();

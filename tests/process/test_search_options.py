@@ -45,6 +45,13 @@ def test_searches_of_the_sample_shop_have_the_expected_number_of_hits(node, quer
     assert get(node, ("q", query), ("prefix", "products/")).json()["total"] == total
 
 
+def test_the_command_line_leaves_the_switches_that_it_is_not_given_to_the_node(node, cli):
+    def total(*options):
+        return json.loads(cli("search", "the kettle", "--fill", "0", "--fields", "name", "--json", *options)[1])["total"]
+
+    assert (total(), total("--optional-stop-words=false")) == (6, 0)
+
+
 def test_every_syntax_of_near_gives_the_same_hits(node, cli):
     near = {"field": "at", "lat": 48.15, "lng": 11.58}
     answers = [send(node, "POST", "/v1/search", {"near": one, "sort": "@distance"}).json()

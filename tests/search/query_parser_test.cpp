@@ -50,6 +50,7 @@ std::string shown(const query_node& n) {
   case type::boolean: return out + n.field + sign(n.op) + (n.number == 1 ? "true" : "false");
   case type::keyword: return out + n.field + sign(n.op) + "'" + n.text + "'";
   case type::has_field: return out + "has " + n.field;
+  case type::element: return out + n.text + ".{" + shown(n.children.at(0)) + "}";
   case type::preferred: // the parser makes none of them
   case type::synonyms:
   case type::whole:

@@ -39,7 +39,7 @@ bool needs_newest_state(const request& r) {
   if (std::holds_alternative<watch_request>(r.body)) return true;
   if (std::holds_alternative<renew_leases_request>(r.body)) return true;
   auto* search = std::get_if<search_request>(&r.body);
-  return search && search->freshness == consistency::linearizable && search->cursor.empty();
+  return search && search->freshness == consistency::linearizable && !continues_snapshot(*search);
 }
 
 /// What a quarantined node still does: it neither depends on its data, nor passes that on.

@@ -108,8 +108,9 @@ bool client_reads::accept_read_only(const request& r, const write_request& w,
 void client_reads::accept(const request& r, const search_request& s, const answer_sink_actor& caller) {
   routed_search routed{caller, r.id, s, ctx_.due_in(r.timeout_ms), r.from.who()};
   routed.is_probe = r.from.readiness_probe;
-  // Later pages show results that were found with the first one, so there is nothing to confirm.
-  if (s.freshness == consistency::stale || !s.cursor.empty()) {
+  // Later pages of a snapshot show results that were found with the first one, so there is nothing to
+  // confirm.
+  if (s.freshness == consistency::stale || continues_snapshot(s)) {
     keep_stale(stale_.searches, std::move(routed), ctx_.options.searches_max);
   } else if (searches_ >= ctx_.options.searches_max) {
     ctx_.answers.refuse(caller, r.id, overloaded());

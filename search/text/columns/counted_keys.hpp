@@ -1,7 +1,7 @@
 #pragma once
 
-// Gives each value of a field a small key, for counting and grouping. Only field_counts.cpp and
-// field_groups.cpp include this header.
+// Gives each value of a field a small key, for counting and grouping. Only the sources of field_counts.hpp
+// include this header.
 
 #include "base/checksum.hpp"
 #include "search/text/columns/column_scan.hpp"
@@ -127,6 +127,7 @@ public:
       const auto& c = columns_.emplace_back(one.index->columns().find(one.index->fields().find(name)));
       if (!c) continue;
       ++with_field;
+      may_repeat_ = may_repeat_ || c->may_repeat();
       has_keywords = has_keywords || !c->keywords.slots.empty();
       has_others = has_others || c->size() > c->keywords.slots.size() + c->long_strings.slots.size();
     }
@@ -138,6 +139,8 @@ public:
   const field_columns::column* column(std::size_t place) const { return columns_[place].get(); }
   /// Returns whether a keyword may spell a number or a boolean that the field has too.
   bool is_mixed() const { return is_mixed_; }
+  /// Returns whether a document may have several facts in the field.
+  bool may_repeat() const { return may_repeat_; }
   /// Returns whether key_of_fact() is the key of each keyword: one index has the field, and is not mixed.
   bool is_plain() const { return !is_shared_ && !is_mixed_; }
 
@@ -188,6 +191,7 @@ private:
   std::vector<std::shared_ptr<const field_columns::column>> columns_; ///< in the order of `all_`
   bool is_shared_ = false;
   bool is_mixed_ = false;
+  bool may_repeat_ = false;
   std::vector<recent_key> recent_; ///< Keywords repeat, and reading one takes longer than looking it up.
 };
 

@@ -31,10 +31,10 @@ public:
   std::uint64_t bits(std::span<const json_number> numbers);
   std::uint64_t bits(std::span<const std::uint8_t> booleans);
   std::uint64_t bits(std::span<const term_id> keywords);
+  bool holds_for_string(std::string_view text) const;
 
 private:
   bool holds_for_number(json_number number) const;
-  bool holds_for_string(std::string_view text) const;
 
   const query_node& node_;
   query_node::comparison op_;

@@ -29,6 +29,13 @@ bool is_string(const query_node& n) {
   return n.tag == node_type::keyword || !n.text.empty();
 }
 
+/// Returns whether the node may hold for a string that is too long to be a keyword, and has to read it for
+/// that.
+bool reads_long_strings(const query_node* n) {
+  const bool is_ordered = n->op != sign::equal && n->op != sign::not_equal;
+  return n->text.size() > keyword_bytes_max || (is_ordered && n->tag == node_type::keyword);
+}
+
 template <class Fits>
 auto one_by_one(pace pacing, std::size_t work, Fits fits) {
   return [pacing, work, fits](auto chunk) mutable {
@@ -117,11 +124,11 @@ fact_filter::fact_filter(const field_columns& columns, const slot_table& table, 
   plan_column(order_name::type::numbers, column_->numbers.slots.size());
   plan_column(order_name::type::large_numbers, column_->large_numbers.slots.size());
   plan_column(order_name::type::keywords, column_->keywords.slots.size());
-  const auto is_long = [](const query_node* n) { return n->text.size() > keyword_bytes_max; };
   const auto is_boolean = [](const query_node* n) { return n->tag == node_type::boolean; };
   const bool reads_all = what == kind::exists || is_inequality();
   if (reads_all || std::ranges::any_of(parts_, is_boolean)) other_facts_ += column_->booleans.slots.size();
-  if (reads_all || std::ranges::any_of(parts_, is_long)) other_facts_ += column_->long_strings.slots.size();
+  if (reads_all || std::ranges::any_of(parts_, reads_long_strings))
+    other_facts_ += column_->long_strings.slots.size();
 }
 
 void fact_filter::plan_column(order_name::type of, std::size_t facts) {
@@ -243,6 +250,11 @@ void fact_filter::insert_compared(reading& read, std::optional<sign> instead) co
   if (std::ranges::all_of(all, &fact_comparison::takes_long_strings))
     read.insert(column_->long_strings, every_fact);
   if (parts_.size() == 1 && instead.value_or(parts_[0]->op) == sign::equal) insert_long_equals(read);
+  if (parts_[0]->op == sign::equal || is_inequality() || !std::ranges::all_of(parts_, reads_long_strings))
+    return;
+  insert_long(read, [&](std::string_view text) {
+    return std::ranges::all_of(all, [&](const fact_comparison& one) { return one.holds_for_string(text); });
+  });
 }
 
 void fact_filter::insert_listed(reading& read) const {
@@ -289,10 +301,13 @@ void fact_filter::insert_long_equals(reading& read) const {
   std::set<std::string_view> wanted;
   for (const auto* one : parts_)
     if (one->text.size() > keyword_bytes_max) wanted.insert(one->text);
-  if (wanted.empty()) return;
+  if (!wanted.empty()) insert_long(read, [&](std::string_view text) { return wanted.contains(text); });
+}
+
+void fact_filter::insert_long(reading& read, const std::function<bool(std::string_view)>& fits) const {
   any_among(column_->long_strings, table_, pacing_, read.among, [&](slot_t s, auto /*value*/) {
     for (const auto& text : columns_.long_strings_of(table_, pacing_, s, parts_.back()->field))
-      if (wanted.contains(text)) read.found.insert(s);
+      if (fits(text)) read.found.insert(s);
     return false;
   });
 }

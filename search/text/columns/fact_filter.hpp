@@ -66,6 +66,8 @@ private:
   void insert_listed(reading& read) const;
   /// Inserts the live slots that have a long string which one of the nodes names.
   void insert_long_equals(reading& read) const;
+  /// Inserts those that have a long string which fits.
+  void insert_long(reading& read, const std::function<bool(std::string_view)>& fits) const;
 
   const field_columns& columns_;
   const slot_table& table_;

@@ -26,11 +26,13 @@ using value_finder = std::function<const blob&(doc_id)>;
 
 /// What the owner of an index knows about its documents.
 struct column_source {
-  value_finder value_of = {}; ///< where long strings are read; empty: they are only known to exist
+  value_finder value_of = {}; ///< where long strings and elements are read; empty: nowhere
   /// Whether the words of all fields are searched. A word of digits then also finds a whole number that is
   /// too large to be indexed as a word. In chosen fields, all whole numbers are words.
   bool searches_all_fields = true;
   std::size_t ordered_facts_min = SIZE_MAX; ///< A smaller column gets no ordered index.
+  /// Returns what the index takes from a value. Conditions on elements ask it for parts of values.
+  std::function<extracted(const document&)> content_of = [](const document& d) { return extract(d); };
 };
 
 class field_columns {
@@ -65,7 +67,8 @@ public:
   std::vector<std::string> long_strings_of(const slot_table& slots, pace pacing, slot_t s,
                                            std::string_view field) const;
 
-  /// Adds a fact of the newest slot. The facts of one field may come in any order, each once.
+  /// Adds a fact of the newest slot. The facts of one field may come in any order, each once, except that a
+  /// number may be repeated in a row.
   void add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact, const blob& value,
            const blob& replaced);
   /// Copies the facts of slot `from` in this field to slot `to`, which is the newest one.

@@ -47,16 +47,16 @@ private:
 };
 
 struct facet_counts {
-  /// Most frequent first; ties by type (numbers, booleans, strings) and value.
-  std::vector<facet_value> values;
-  /// The least and the greatest number, whether listed in `values` or not. None if there is no number.
-  std::optional<std::pair<json_number, json_number>> range;
+  facet_result entries;
+  /// Of all numbers in the field, whether listed or not. None if there is no number.
+  std::optional<facet_range> numbers;
 };
 
-/// Returns the `limit` most frequent values of a field, or fewer if their texts exceed
-/// limits::search_answer_bytes_max. A string that spells a number or boolean which is counted too, as "20"
-/// does, counts as that value.
-facet_counts count_facet(std::span<const counted_slots> all, pace pacing, std::string_view name,
-                         std::size_t limit);
+/// Returns the first entries of a facet: as many as it asks for, or fewer if they exceed
+/// limits::search_answer_bytes_max. Values that are equal by its order and in their counts come by type
+/// (numbers, booleans, strings) and value. A string that spells a number or boolean which is counted too, as
+/// "20" does, counts as that value. It fails only for an unknown zone. Precondition: check_search() accepts
+/// the facet.
+result<facet_counts> count_facet(std::span<const counted_slots> all, pace pacing, const facet_request& facet);
 
 } // namespace troupe::search

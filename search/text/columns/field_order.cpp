@@ -92,7 +92,61 @@ bool narrow_by_strings(const inverted_index& index, pace pacing, const field_col
   return leading.decide(choice);
 }
 
+/// Calls use(slot, order) for the facts of these slots, unless their type comes after that of the bound.
+/// `order` is `less` for a fact that comes before the bound.
+template <class Use>
+void compare_facts(const inverted_index& index, pace pacing, const field_column& c, const sort_key& key,
+                   const sort_value& bound, const slot_set& among, const collation* alphabet, Use use) {
+  using enum sort_value::kind;
+  const auto each = [&](const auto& facts, sort_value::kind tag, std::size_t work, auto compare_fact) {
+    if (tag > bound.tag) return;
+    each_among(facts, index.slots(), pacing, among, work, [&](slot_t s, auto fact) {
+      if (tag < bound.tag) return use(s, std::partial_ordering::less);
+      compare_fact(s, fact);
+    });
+  };
+  const auto note = [&](slot_t s, const auto& value, const auto& other) {
+    use(s, key.descending ? other <=> value : value <=> other);
+  };
+  const auto compare_number = [&](slot_t s, json_number v) { note(s, v, bound.number); };
+  std::string scratch;
+  const auto compare_text = [&](slot_t s, std::string_view text) {
+    if (alphabet != nullptr) return note(s, alphabet->key_of(text), bound.text);
+    note(s, sortable_text(text, scratch), std::string_view{bound.text});
+  };
+  each(c.numbers, number, 5, compare_number);
+  each(c.large_numbers, number, 5, compare_number);
+  each(c.booleans, boolean, 5, [&](slot_t s, std::uint8_t v) { compare_number(s, v != 0 ? 1.0 : 0.0); });
+  each(c.keywords, string, alphabet != nullptr ? 400 : 60,
+       [&](slot_t s, term_id v) { compare_text(s, index.columns().keyword(v).view()); });
+  each(c.long_strings, string, 10, [&](slot_t s, auto /*value*/) {
+    for (const auto& text : index.columns().long_strings_of(index.slots(), pacing, s, key.field))
+      compare_text(s, text);
+  });
+}
+
 } // namespace
+
+slot_set remove_up_to(const inverted_index& index, pace pacing, const sort_key& key, const sort_value& bound,
+                      slot_choice& choice, const collation* alphabet, order_requests* requests) {
+  const auto f = index.fields().find(key.field);
+  slot_set before(index.slots().end());
+  slot_set equal(index.slots().end());
+  if (const auto c = index.columns().find(f)) {
+    if (alphabet == nullptr || c->keywords.slots.empty())
+      keep_first_by_order(index, pacing, *f, key.descending, choice, requests, &bound);
+    // Of several facts the first counts, so one before the bound decides.
+    compare_facts(index, pacing, *c, key, bound, choice.undecided, alphabet,
+                  [&](slot_t s, std::partial_ordering order) {
+                    if (!std::is_gt(order)) (std::is_eq(order) ? equal : before).insert(s);
+                  });
+  }
+  if (bound.tag == sort_value::kind::none) equal = choice.undecided;
+  choice.undecided.subtract(before);
+  choice.undecided.subtract(equal);
+  equal.subtract(before);
+  return equal;
+}
 
 void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
                      const collation* alphabet, order_requests* requests) {

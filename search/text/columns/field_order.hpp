@@ -19,6 +19,11 @@ namespace troupe::search {
 void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
                      const collation* alphabet, order_requests* requests = nullptr);
 
+/// Removes the undecided slots that do not come after `bound` by this key, and returns those of them that are
+/// equal to it. It may also remove slots that cannot be among the first `choice.wanted` after it.
+slot_set remove_up_to(const inverted_index& index, pace pacing, const sort_key& key, const sort_value& bound,
+                      slot_choice& choice, const collation* alphabet, order_requests* requests = nullptr);
+
 /// Returns the value by which this key sorts the document, of kind `none` if it has none in the field.
 sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s,
                          const collation* alphabet = nullptr);

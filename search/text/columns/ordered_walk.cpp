@@ -27,10 +27,12 @@ private:
 };
 
 /// Returns the undecided slots up to the key at which there are as many as are wanted, or nothing if that
-/// takes too many steps.
+/// takes too many steps. It begins at the key `start`, whose slots do not count.
 std::optional<slot_set> walk(const value_order& order, const fact_slots& facts, const slot_table& table,
-                             pace pacing, bool descending, const slot_choice& choice, std::uint64_t steps) {
-  auto runs = order.find({0, UINT32_MAX});
+                             pace pacing, bool descending, const slot_choice& choice, std::uint64_t steps,
+                             std::optional<value_order::key> start) {
+  auto runs =
+      descending ? order.find({0, start.value_or(UINT32_MAX)}) : order.find({start.value_or(0), UINT32_MAX});
   const slot_sieve undecided{choice.undecided};
   slot_set found(table.end());
   std::size_t count = 0;
@@ -47,15 +49,23 @@ std::optional<slot_set> walk(const value_order& order, const fact_slots& facts, 
     const auto s = table.from_stored(facts[value_order::position_of(next)]);
     if (!undecided.contains(s) || found.contains(s)) continue;
     found.insert(s);
-    ++count;
+    if (last != start) ++count;
   }
   return std::nullopt;
+}
+
+/// Returns the key of a sort value in an ordered index, if it has the type of that index.
+std::optional<value_order::key> key_in_order(const sort_value& value, bool of_times) {
+  if (!of_times && value.tag == sort_value::kind::number)
+    return value_order::key_of_number(value.number.nearest);
+  const auto time = of_times ? time_in(value) : std::nullopt;
+  return time.transform([](std::int64_t t) { return value_order::key_of_time(static_cast<double>(t)); });
 }
 
 } // namespace
 
 void keep_first_by_order(const inverted_index& index, pace pacing, field_number f, bool descending,
-                         slot_choice& choice, order_requests* requests) {
+                         slot_choice& choice, order_requests* requests, const sort_value* after) {
   const auto& columns = index.columns();
   const auto c = columns.find(f);
   const bool of_times = c->numbers.slots.empty();
@@ -64,6 +74,9 @@ void keep_first_by_order(const inverted_index& index, pace pacing, field_number 
   // In a sort, numbers mix with large numbers, and strings come behind the other types.
   if (facts.size() < facts_min || (of_times ? facts.size() != c->size() : !c->large_numbers.slots.empty()))
     return;
+  // A document that the walk meets behind the start might have another fact before it.
+  const auto start = after != nullptr ? key_in_order(*after, of_times) : std::nullopt;
+  if (after != nullptr && (!start || c->may_repeat())) return;
   const auto matches = choice.undecided.count();
   const auto steps = matches * (of_times ? steps_of_string : 1);
   if (matches < facts_min / 64 ||
@@ -79,7 +92,7 @@ void keep_first_by_order(const inverted_index& index, pace pacing, field_number 
   }
   // The strings that are no times have the key 0, but another place in a sort.
   if (facts.size() - order->covered() > steps || (of_times && !order->find({0, 0}).empty())) return;
-  auto first = walk(*order, facts, index.slots(), pacing, descending, choice, steps);
+  auto first = walk(*order, facts, index.slots(), pacing, descending, choice, steps, start);
   if (!first) return;
   pacing.spend(10 * (facts.size() - order->covered()));
   for (auto at = order->covered(); at < facts.size(); ++at)

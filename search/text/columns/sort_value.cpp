@@ -59,4 +59,17 @@ sort_value value_of_string(std::string_view text) {
   return {sort_value::kind::string, {}, std::string{sortable_text(text, scratch)}};
 }
 
+std::optional<std::int64_t> time_in(const sort_value& value) {
+  constexpr std::size_t date_bytes = 10;
+  constexpr std::size_t clock_bytes = 5;
+  constexpr auto day = std::chrono::microseconds{std::chrono::days{1}}.count();
+  const std::string_view text = value.text;
+  if (text.size() < date_bytes + clock_bytes) return std::nullopt;
+  const auto midnight = parse_rfc3339(text.substr(0, date_bytes));
+  std::int64_t clock = 0;
+  for (const char byte : text.substr(date_bytes, clock_bytes))
+    clock = clock << 8 | static_cast<unsigned char>(byte);
+  return midnight && clock < day ? std::optional{*midnight + clock} : std::nullopt;
+}
+
 } // namespace troupe::search

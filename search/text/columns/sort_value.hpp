@@ -6,6 +6,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -32,5 +33,7 @@ std::partial_ordering compare(const sort_value& a, const sort_value& b, bool des
 std::string_view sortable_text(std::string_view text, std::string& scratch);
 /// Returns the sort value of a string, with its sortable_text().
 sort_value value_of_string(std::string_view text);
+/// Returns the Unix time in microseconds of a value that value_of_string() has made of a time.
+std::optional<std::int64_t> time_in(const sort_value& value);
 
 } // namespace troupe::search

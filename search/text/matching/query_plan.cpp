@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "search/text/matching/element_matches.hpp"
 #include "search/text/matching/filter_plan.hpp"
 #include "search/text/matching/match_finder.hpp"
 #include "search/text/matching/phrase_parts.hpp"
@@ -62,6 +63,7 @@ private:
     case type::boolean:
     case type::keyword:
     case type::has_field: return set_matches(facts(n));
+    case type::element: return set_matches(element_matches(view_, n, ask_, candidates()));
     case type::everything: return set_matches(everything());
     case type::suffix:
     case type::infix:

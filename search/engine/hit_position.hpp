@@ -1,0 +1,17 @@
+#pragma once
+
+// The place of a hit in the order of its search, from which any node can find the next page.
+
+#include "search/engine/search_plan.hpp"
+
+namespace troupe::search {
+
+/// Prepares the plans of a paged search that is_resumable(), and does nothing for others. All plans get the
+/// same sort keys, and the position of search_request::after. Returns a refusal if that position is of
+/// another order, as after a change of a collection's tie-break.
+std::optional<search_result> prepare_pages(const search_request& request, std::span<search_plan> plans);
+
+/// Returns search_hit::position. Precondition: planned_order::mark is set.
+std::string position_of(const ranked_hit& hit);
+
+} // namespace troupe::search

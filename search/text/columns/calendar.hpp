@@ -1,0 +1,49 @@
+#pragma once
+
+// The hours, days, weeks, months, quarters and years of a time zone. Times are Unix times in microseconds.
+
+#include "command/facet_options.hpp"
+
+#include <unicode/uversion.h>
+
+#include <chrono>
+#include <memory>
+
+U_NAMESPACE_BEGIN
+class BasicTimeZone;
+U_NAMESPACE_END
+
+namespace troupe::search {
+
+/// One thread at a time may use it.
+class calendar {
+public:
+  using time = std::chrono::sys_time<std::chrono::microseconds>;
+  /// `from` belongs to it, and `to` does not.
+  struct period {
+    time from;
+    time to;
+  };
+
+  /// Makes that of UTC.
+  calendar() = default;
+  /// Takes a name of the tz database such as "Europe/Berlin", or an offset such as "+02:00". Returns nothing
+  /// for other texts, and for abbreviations such as "IST", which name several zones.
+  static std::optional<calendar> of_zone(std::string_view name);
+
+  /// Returns the period that contains a time. Periods neither overlap nor leave gaps. A week begins on
+  /// Monday, and an hour that the clocks repeat is two periods.
+  period around(time t, time_unit unit) const;
+  /// Returns a time of whole seconds in RFC 3339, with the offset that the zone has then.
+  std::string text_of(time t) const;
+
+private:
+  std::chrono::milliseconds offset_at(time t) const;
+  /// Returns the first moment of a day.
+  time start_of(std::chrono::local_days day) const;
+  period hour_around(time t) const;
+
+  std::shared_ptr<const icu::BasicTimeZone> zone_; ///< null: UTC
+};
+
+} // namespace troupe::search

@@ -1,0 +1,86 @@
+// The entries of a facet with buckets.
+
+#include "base/rfc3339.hpp"
+#include "search/documents/times.hpp"
+#include "search/text/columns/buckets.hpp"
+#include "search/text/columns/facet_entries.hpp"
+
+namespace troupe::search {
+
+namespace {
+
+/// The key of the strings that are no times. That of a bucket is its number.
+constexpr counted_key no_bucket{0, keyword_mark};
+
+/// Returns whether a counted document has a time in the field that is more than a date.
+bool has_time_of_day(std::span<const counted_slots> all, pace pacing, const counted_field& field) {
+  constexpr auto date_bytes = std::string_view{"2024-06-01"}.size();
+  for (std::size_t place = 0; place < all.size(); ++place) {
+    const auto* c = field.column(place);
+    if (c == nullptr) continue;
+    const auto& index = *all[place].index;
+    const auto has = [&](const auto& facts, auto fits) {
+      return any_among(facts, index.slots(), pacing, all[place].among, fits);
+    };
+    const auto always = [](auto...) { return true; };
+    const auto is_more_than_date = [&](slot_t, term_id id) {
+      const auto text = index.columns().keyword(id);
+      return text.view().size() > date_bytes && parse_rfc3339(text.view());
+    };
+    if (has(c->numbers, always) || has(c->large_numbers, always) || has(c->keywords, is_more_than_date))
+      return true;
+  }
+  return false;
+}
+
+void count_times(std::size_t place, const inverted_index& index, const field_columns::column& c, pace pacing,
+                 buckets& found, value_counts& counts) {
+  const auto key_of_unix_time = [&](json_number v) {
+    return counted_key{found.of(microseconds_of(v.nearest))};
+  };
+  counts.add(place, c.numbers, key_of_unix_time);
+  counts.add(place, c.large_numbers, key_of_unix_time);
+  counts.add(
+      place, c.keywords,
+      [&](term_id id) {
+        pacing.spend(50);
+        const auto time = parse_rfc3339(index.columns().keyword(id).view());
+        return time ? counted_key{found.of(static_cast<double>(*time))} : no_bucket;
+      },
+      [&](term_id id) { __builtin_prefetch(index.columns().keyword(id).view().data()); });
+}
+
+} // namespace
+
+facet_entries bucket_entries(std::span<const counted_slots> all, pace pacing, const facet_request& facet,
+                             calendar zone) {
+  const counted_field field{all, pacing, facet.field};
+  auto size = read_bucket_size(facet.by).value();
+  const bool by_time = std::holds_alternative<time_unit>(size);
+  // A date is compared as midnight in UTC, which in many zones is on the day before.
+  if (!facet.zone.empty() && !has_time_of_day(all, pacing, field)) zone = {};
+  std::uint64_t documents = 0;
+  for (const auto& one : all)
+    documents += one.among->count();
+  buckets found{std::move(size), std::move(zone), documents, pacing};
+  facet_entries out{{all, pacing, field.may_repeat(), !facet.stats.empty()}};
+  const auto key_of_number = [&](auto v) { return counted_key{found.of(v)}; };
+  for (std::size_t place = 0; place < all.size(); ++place) {
+    const auto* c = field.column(place);
+    if (c != nullptr && by_time) {
+      count_times(place, *all[place].index, *c, pacing, found, out.counts);
+    } else if (c != nullptr) {
+      out.counts.add(place, c->numbers, key_of_number);
+      out.counts.add(place, c->large_numbers, key_of_number);
+    }
+  }
+  out.total = found.size();
+  out.first = found.first(facet.entries_max());
+  for (auto& [number, entry] : out.first) {
+    number = out.counts.find({number});
+    entry.count = out.counts[number].count;
+  }
+  return out;
+}
+
+} // namespace troupe::search

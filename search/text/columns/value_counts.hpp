@@ -1,0 +1,95 @@
+#pragma once
+
+// Counts the documents, or their groups, that have each entry of a facet, and summarises their numbers. Only
+// the sources of count_facet() include this header.
+
+#include "search/text/columns/counted_keys.hpp"
+#include "search/text/columns/number_summary.hpp"
+
+namespace troupe::search {
+
+/// Numbers the entries from 0, in the order in which they are added.
+class value_counts {
+public:
+  struct counted_value {
+    std::uint32_t count = 0;
+    std::uint32_t place = 0;                 ///< of the first index that has it
+    term_id keyword = term_dictionary::none; ///< in that index, if the value is one
+  };
+
+  /// `may_repeat` says that several facts of one document may be added with the same key. summarise() needs
+  /// `keeps_members`.
+  value_counts(std::span<const counted_slots> all, pace pacing, bool may_repeat, bool keeps_members);
+
+  /// Counts each fact of a column of the index at this place as the entry key_of(fact). It calls fetch(fact)
+  /// some time before that, so that cache misses overlap.
+  template <class T, class KeyOf, class Fetch = std::identity>
+  void add(std::size_t place, const column_of<T>& column, KeyOf key_of, Fetch fetch = {}) {
+    const auto& table = all_[place].index->slots();
+    each_chunk_among(column, table, pacing_, *all_[place].among, [&](std::size_t at, std::uint64_t bits) {
+      pacing_.spend((further_pairs_ ? 100 : 30) * bit_count(bits));
+      each_bit(at, bits, [&](std::size_t i) { static_cast<void>(fetch(column.values[i])); });
+      each_bit(at, bits, [&](std::size_t i) {
+        const auto v = column.values[i];
+        if (column.repeats && i > 0 && column.values[i - 1] == v && column.slots[i - 1] == column.slots[i])
+          return;
+        auto keyword = term_id{term_dictionary::none};
+        if constexpr (std::same_as<T, term_id>) keyword = v;
+        count(place, table.from_stored(column.slots[i]), number_of(key_of(v), place, keyword));
+      });
+    });
+    end_column(place);
+  }
+  /// Counts one fact. The slots must ascend until the next end_column().
+  void add(std::size_t place, slot_t s, counted_key key) { count(place, s, number_of(key, place)); }
+  void end_column(std::size_t place);
+
+  std::uint32_t size() const { return values_.size(); }
+  bool contains(counted_key key) { return values_.contains(key); }
+  /// Returns the number of an entry that was added.
+  std::uint32_t find(counted_key key) { return values_.of(key); }
+  counted_key key(std::uint32_t number) const { return values_.key(number); }
+  const counted_value& operator[](std::uint32_t number) const { return counts_[number]; }
+
+  /// Returns, for each of these entries, the summary of the numbers that its documents have in a field.
+  std::vector<number_summary> summarise(std::string_view field, std::span<const std::uint32_t> entries) const;
+
+private:
+  /// Says that a document has an entry.
+  struct member {
+    slot_t slot;
+    std::uint32_t entry;
+
+    friend auto operator<=>(const member&, const member&) = default; // NOLINT(modernize-use-nullptr)
+  };
+
+  std::uint32_t number_of(counted_key key, std::size_t place, term_id keyword = term_dictionary::none) {
+    const auto number = values_.of(key);
+    if (number == counts_.size()) counts_.push_back({0, static_cast<std::uint32_t>(place), keyword});
+    return number;
+  }
+  void count(std::size_t place, slot_t s, std::uint32_t number) {
+    if (!members_.empty()) members_[place].push_back({s, number});
+    if (further_pairs_) return count_once(place, s, number);
+    ++counts_[number].count;
+  }
+  void count_once(std::size_t place, slot_t s, std::uint32_t number);
+  template <class T>
+  void summarise(std::size_t place, const column_of<T>& column, std::span<const std::uint32_t> rows,
+                 std::span<number_summary> out) const;
+
+  std::span<const counted_slots> all_;
+  pace pacing_;
+  bool may_repeat_;
+  std::vector<std::uint32_t> first_owners_; ///< for each index, what makes its slots differ from all others
+  key_numbers values_;
+  std::vector<counted_value> counts_; ///< by the number of the entry
+  /// Most facets have few values. A bit tells whether a group or document has had one of the first 32.
+  std::vector<std::uint32_t> seen_;
+  std::optional<key_numbers> further_pairs_; ///< the same for other values; none if every fact counts
+  /// For each index, in the order of their slots, and each once; empty if they are not kept.
+  std::vector<std::vector<member>> members_;
+  std::vector<std::size_t> ordered_members_; ///< how many each index had at the last end_column()
+};
+
+} // namespace troupe::search

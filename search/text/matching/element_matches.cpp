@@ -1,0 +1,138 @@
+#include "search/text/matching/element_matches.hpp"
+
+#include "base/assert.hpp"
+#include "search/documents/elements.hpp"
+#include "search/text/matching/text_search.hpp"
+
+#include <algorithm>
+
+namespace troupe::search {
+
+namespace {
+
+query_node presence_of(const std::string& field) {
+  query_node has;
+  has.tag = query_node::type::has_field;
+  has.field = field;
+  return has;
+}
+
+/// Returns a condition that a document meets if one of its elements meets this one. Returns nothing if that
+/// tells nothing about the document.
+std::optional<query_node> needed_of_document(const query_node& n) {
+  using enum query_node::type;
+  if (n.negated || n.tag == everything) return std::nullopt;
+  if (n.tag == element) return needed_of_document(n.children.front()).value_or(presence_of(n.text));
+  // Another element may have the value that this one must not have.
+  if (n.op == query_node::comparison::not_equal) return presence_of(n.field);
+  if (n.is_range || (n.tag != all_of && n.tag != any_of)) return n;
+  query_node group;
+  group.tag = n.tag;
+  for (const auto& child : n.children)
+    if (auto needed = needed_of_document(child))
+      group.children.push_back(*std::move(needed));
+    else if (n.tag == any_of)
+      return std::nullopt;
+  if (group.children.empty()) return std::nullopt;
+  return group;
+}
+
+/// Returns whether a document meets the condition only if one of its elements does.
+bool concerns_one_fact(const query_node& n) {
+  if (n.tag == query_node::type::any_of) return std::ranges::all_of(n.children, concerns_one_fact);
+  return n.is_range || (!n.field.empty() && n.children.empty() && n.op != query_node::comparison::not_equal);
+}
+
+void add_named_fields(const query_node& n, std::vector<std::string_view>& out) {
+  const std::string_view name = n.tag == query_node::type::element ? n.text : n.field;
+  if (!name.empty() && !std::ranges::contains(out, name)) out.push_back(name);
+  for (const auto& child : n.children)
+    add_named_fields(child, out);
+}
+
+/// Tests the elements of documents, many at a time.
+class element_test {
+public:
+  element_test(const index_view& view, const query_node& condition, const text_request& ask)
+      : view_(view), source_(view.index().columns().source()), ask_{.query = &condition,
+                                                                    .fields = ask.fields,
+                                                                    .words = ask.words},
+        has_words_(find_node(condition, matches_words) != nullptr), found_(view.index().slots().end()) {
+    source_.value_of = [this](doc_id d) -> const blob& { return waiting_[d].second; };
+    source_.ordered_facts_min = SIZE_MAX;
+  }
+
+  /// `element` is a document that has nothing but one element of this slot.
+  void add(slot_t s, std::string_view element) {
+    waiting_.emplace_back(s, blob{element});
+    waiting_bytes_ += element.size();
+    if (waiting_.size() == waiting_max || waiting_bytes_ > waiting_bytes_max) test_waiting();
+  }
+  slot_set finish() {
+    test_waiting();
+    return std::move(found_);
+  }
+
+private:
+  static constexpr std::size_t waiting_max = 1'024;
+  static constexpr std::size_t waiting_bytes_max = 1 << 20;
+
+  void test_waiting() {
+    if (waiting_.empty()) return;
+    // It borrows the analyzer of this thread.
+    auto elements = text_index::make({}, {std::shared_ptr<void>{}, ask_.words}).value();
+    elements.inverted().set_source(source_);
+    for (doc_id d = 0; d < waiting_.size(); ++d) {
+      const document element{{}, waiting_[d].second.view(), media_type::json, {}};
+      view_.pacing().spend(1'000 + (has_words_ ? 50 : 10) * element.value.size());
+      auto content = source_.content_of(element);
+      if (!has_words_) content.texts.clear();
+      if (!content.facts.empty()) elements.put(d, content);
+    }
+    const index_view all{elements.inverted(), view_.pacing()};
+    find_all(all, {}, ask_).each([&](slot_t s) {
+      found_.insert(waiting_[all.index().slots().doc(s)].first);
+    });
+    waiting_.clear();
+    waiting_bytes_ = 0;
+  }
+
+  const index_view& view_;
+  column_source source_; ///< of the index of elements
+  text_request ask_;
+  bool has_words_;
+  std::vector<std::pair<slot_t, blob>> waiting_;
+  std::size_t waiting_bytes_ = 0;
+  slot_set found_;
+};
+
+} // namespace
+
+slot_set element_matches(const index_view& view, const query_node& element, const text_request& ask,
+                         const slot_set* among) {
+  const auto& index = view.index();
+  const auto& value_of = index.columns().source().value_of;
+  TROUPE_ASSERT(ask.words != nullptr && value_of, "a condition on an element needs an analyzer and values");
+  const auto& condition = element.children.front();
+  const auto needed = needed_of_document(condition);
+  const auto proposal = needed.value_or(presence_of(element.text));
+  auto candidates = find_all(
+      view, {},
+      {.query = &proposal, .fields = ask.fields, .among = among, .steps = ask.steps, .words = ask.words});
+  if (concerns_one_fact(condition)) return candidates;
+  // Other members cannot matter, unless words are looked for, or the mere presence of an element may suffice.
+  std::vector<std::string_view> fields;
+  if (needed && find_node(condition, matches_words) == nullptr) add_named_fields(condition, fields);
+  element_test test{view, condition, ask};
+  candidates.each([&](slot_t s) {
+    const auto value = value_of(index.slots().doc(s)).loaded();
+    view.pacing().spend(200 + 3 * value.size());
+    each_element(value.view(), element.text, fields, [&](std::string_view one) { test.add(s, one); });
+  });
+  auto found = test.finish();
+  if (ask.steps != nullptr && ask.steps->size() < plan_steps_max)
+    ask.steps->push_back({plan_step::way::test, element.text, found.count()});
+  return found;
+}
+
+} // namespace troupe::search

@@ -49,7 +49,7 @@ describe("search", LIMIT, () => {
     assert.deepEqual(splitHighlight(hits[0].highlights[0]), ["😀 ", "Café", " table"]);
     assert.deepEqual(
       [hits[0].value.id, facets.id[0].value, facetStats.price],
-      [2n ** 63n - 1n, 2n ** 63n - 1n, { min: 30, max: 30 }],
+      [2n ** 63n - 1n, 2n ** 63n - 1n, { min: 30, max: 30, count: 1, sum: 30, avg: 30 }],
     );
     assert.ok(hits[0].explanation.text[0].averageLength > 0);
   });

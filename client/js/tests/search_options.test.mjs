@@ -68,8 +68,10 @@ describe("options of searches", LIMIT, () => {
 
   it("returns exact facet statistics for 64-bit integers", async () => {
     const { facetStats } = await search("", { facets: ["id"] });
-    assert.deepEqual(facetStats.id, { min: 5, max: 2n ** 63n - 1n, exactMax: 2n ** 63n - 1n });
-    assert.deepEqual((await instant({ facets: ["id"] })).facets_stats.id, { min: 5, max: 2 ** 63 });
+    const max = 2n ** 63n - 1n;
+    assert.deepEqual(facetStats.id, { min: 5, max, exactMax: max, count: 2, sum: max + 5n, avg: 2 ** 62 });
+    const rounded = (await instant({ facets: ["id"] })).facets_stats.id;
+    assert.deepEqual(rounded, { min: 5, max: 2 ** 63, sum: 2 ** 63, avg: 2 ** 62 });
   });
 
   it("finds nothing for a nonsense query with minSimilarity auto", async () => {

@@ -53,8 +53,10 @@ const cases = {
 
     await call("patch", { key: tea.key, patch: { stars: 5 }, if_revision: revision });
     await refused("delete", { key: tea.key, if_revision: revision }, /get it again/);
+    await call("patch", { key: tea.key, patch: [{ op: "incr", path: "/stars", value: 1 }] });
+    await refused("patch", { key: tea.key, patch: [{ op: "test", path: "/stars", value: 5 }] }, /test/);
     const read = await call("get", { key: tea.key });
-    assert.ok(read.value.stars === 5 && read.ttl_ms > 0 && read.revision > revision);
+    assert.ok(read.value.stars === 6 && read.ttl_ms > 0 && read.revision > revision);
 
     const first = await call("list", { prefix: "notes/", limit: 1 });
     const second = await call("list", { prefix: "notes/", limit: 1, cursor: first.cursor });

@@ -100,6 +100,32 @@ def test_totals_and_facets_are_those_of_the_values_with_all_the_words(shop, mode
     assert shop(query="sleeping bag", sort="price", mode=mode)["hits"][0]["key"] == "Summer sleeping bag"
 
 
+def test_one_call_sums_by_buckets_and_says_which_facets_are_cut(shop):
+    found = shop(limit=0, facets=[{"field": "shelf", "by": 2, "stats": ["price"], "zone": ""}, "name"])
+    assert [(one["value"], one["stats"]["price"]["sum"]) for one in found["facets"]["shelf"]] == [(0, 585), (2, 549)]
+    assert (found["hits"], found["total"], found["facets_cut"]) == ([], 12, {"name": 12})
+    assert shop(query="cheap kettle", limit=0, mode="text")["total"] == 2
+
+
+@pytest.mark.parametrize("order", [{}, {"query": "row", "sort": "rank"}], ids=["plain", "sorted"])
+def test_a_cursor_takes_over_where_offsets_end_and_leads_to_the_last_match(make_cluster, order):
+    node = make_cluster(size=1).start().nodes[0]
+    keys = [f"{number:05}" for number in range(10_120)]
+    # The last values are so long that the tool cuts their pages.
+    items = [{"key": key, "value": {"rank": int(key), "text": "row " * (200 if int(key) > 9_900 else 1)}}
+             for key in keys]
+    ask(node, None, "POST /v1/bulk", {"items": items}, 200)
+    found, position = [], {"offset": 9_950}
+    while position:
+        call = {"name": "search", "arguments": {**order, **position, "limit": 100}}
+        page = ask(node, None, "POST /mcp", {**LIST, "method": "tools/call", "params": call}, 200)["result"]
+        page = page["structuredContent"]
+        found += [hit["key"] for hit in page["hits"]]
+        position = {name: page[member] for name, member in (("offset", "next_offset"), ("cursor", "cursor"))
+                    if member in page}
+    assert found == keys[9_950:]
+
+
 def test_partial_matches_are_returned_as_similar_or_with_a_warning(shop):
     assert shop(query="steel kettle")["similar"][0]["key"] == "Glass kettle"
     found = shop(query="something to water the flowers with")

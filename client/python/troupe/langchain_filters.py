@@ -29,6 +29,8 @@ _COMPARED_BYTES_MAX = 256  #: of a string in the index
 _ALTERNATIVES_MAX = 16  #: numbers of one $in that are compared one by one
 _NARROWING_ELEMENTS_MAX = 4  #: of a list that is compared as a whole
 _TIME = re.compile(r"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)?)?", re.IGNORECASE)
+#: The node reads more forms of times than _TIME, and would not compare with such a text by its bytes.
+_MAY_BE_TIME = re.compile(r"\d{4}-\d\d-\d\d|\d{8}T\d|\d\d:\d\d|^now($|[+-])", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
@@ -102,8 +104,13 @@ def _ordered(field: str, name: str, given: Any) -> Filter:
     if given in (math.inf, -math.inf):  # a common way to leave a bound open, which JSON lacks
         given = math.copysign(sys.float_info.max, given)
     (sign, holds), stored = _ORDERS[name], stored_form(given)
+    if isinstance(stored, str) and not _MAY_BE_TIME.search(stored):
+        return _ordered_text(field, name, stored)
     if (bound := _rank(stored)) is None:
-        raise InvalidRequest(f"{name} compares {field} with a number or a time, but not with {given!r}")
+        raise InvalidRequest(
+            f"{name} compares {field} with a number, a time as in RFC 3339, or a text that does not look like a time, "
+            f"but not with {given!r}"
+        )
     kind, limit = bound
 
     def passes(value: Any) -> bool:
@@ -112,6 +119,17 @@ def _ordered(field: str, name: str, given: Any) -> Filter:
     # The node would take a number for a Unix time.
     no_number = f" -{quoted(field)}>={-sys.float_info.max}" if kind == "time" else ""
     return Filter(f"{quoted(field)}{sign}{_literal(stored)}{no_number}", passes)
+
+
+def _ordered_text(field: str, name: str, bound: str) -> Filter:
+    """Python orders strings by their code points, which is the order of their bytes in UTF-8."""
+    sign, holds = _ORDERS[name]
+
+    def passes(value: Any) -> bool:
+        texts = (one for one in _members(value, field) if isinstance(one, str))
+        return any(holds(_identity(one), _identity(bound)) for one in texts)
+
+    return Filter(f"{quoted(field)}{sign}{quoted(bound)}", passes)
 
 
 def _equal(field: str, given: Any) -> Filter:

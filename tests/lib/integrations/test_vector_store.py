@@ -106,6 +106,8 @@ def test_special_characters_work_in_ids_metadata_and_filters(store: TroupeVector
     ({"tags": {"$ne": ["red", "big"]}}, "ac"), ({"tags": {"$in": [[], "red"]}}, "bc"), ({"n": [1]}, ""),
     ({"by": {"$eq": {"name": "Ada"}}}, "a"), ({"url": "é" * 150}, "a"), ({"url": "é" * 151}, ""),
     ({"url": {"$nin": ["é" * 150]}}, "bc"), ({"$or": [{"url": "é" * 150}, {"n": 2.5}]}, "ab"),
+    ({"tags": {"$gt": "c"}}, "b"), ({"by.name": {"$gte": "A", "$lt": "a"}}, "a"), ({"n": {"$gte": "1"}}, "c"),
+    ({"day": {"$gt": "2024-06"}}, "b"), ({"url": {"$gt": ""}}, "a"), ({"ok": {"$gte": "true"}}, ""),
 ])
 def test_search_and_delete_match_the_same_documents(store: TroupeVectorStore, filter: Any, found: str) -> None:
     metadatas = [{"n": 1, "ok": True, "by": {"name": "Ada"}, "day": "2024-05-31", "url": "é" * 150},
@@ -172,8 +174,8 @@ def test_a_threshold_leaves_out_lower_scores(store: TroupeVectorStore) -> None:
 
 @pytest.mark.parametrize("filter, cause", [
     ({"n": {"$like": "a"}}, r"no operator \$like"), ({"n": {"$in": "ab"}}, "take a list"),
-    ({"$or": []}, "at least one"), ({"n": {"$gt": "cheap"}}, "number"), (len, "is a dict"),
-    ({"$gt": 1}, "needs a field"),
+    ({"$or": []}, "at least one"), ({"n": {"$gt": True}}, "number"), (len, "is a dict"),
+    ({"$gt": 1}, "needs a field"), ({"day": {"$lt": "Sat, 1 Jun 2024 12:00:00 GMT"}}, "RFC 3339"),
 ])
 def test_an_invalid_filter_is_refused_with_the_cause(store: TroupeVectorStore, filter: Any, cause: str) -> None:
     with pytest.raises(InvalidRequest, match=cause):

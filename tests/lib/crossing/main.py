@@ -5,7 +5,8 @@ Each seed starts one or three voters, a read replica and two mock endpoints, and
 writes of every kind, syncs, dumps, restores, changes of collections and models, restarts, kills, and changes of
 [storage] values. After each step, the model is compared with the answer, a watch with a filter, and the texts that the
 endpoints have received. At random, and on every node at the end, it is compared with gets, scans, counts, collections,
-etcd's range, MCP, and searches by words, filters and vectors.
+etcd's range, MCP, searches by words, filters and vectors, the buckets and statistics of facets, and pages without a
+snapshot. One search turns its pages between the other steps, on any node.
 
 The readers are an administrator, a user with one prefix, and a tenant whose signed token has a filter. After a restore
 the model takes the collections from the cluster, and demands that no key has lost its client vector or its protection
@@ -33,7 +34,7 @@ from support.programs import build_missing, program
 from .run import play
 from .sequences import draw, shrink
 
-STEPS = 60
+STEPS = 80
 
 
 def parse(arguments):

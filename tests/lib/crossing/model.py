@@ -4,13 +4,14 @@ import dataclasses
 import json
 import re
 
+from .conditions import COMPARISONS, is_hidden_from_tenant
+
 PREFIXES = ["a/", "b/", "c/"]
 RESTRICTED_PREFIX = "a/"  # The restricted user may read and write only these keys.
-TENANT_FILTER = "NOT (n>=3 n<=5)"  # The signed token of the tenant may read all values that pass it.
 KEYS = [prefix + name for prefix in PREFIXES for name in "123n"]
 WORDS = ["Buch", "Bücher", "run", "running"]
 STEMS = {None: {"running": "run"}, "german": {"Bücher": "Buch"}, "none": {}}
-FILTERS = ["title:Buch", "title:run", "n>4", "n<3"]
+FILTERS = ["title:Buch", "title:run", *COMPARISONS]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -63,9 +64,8 @@ class Model:
         return Model(self.default_model, dict(self.entries), dict(self.collections))
 
     def of_tenant(self):
-        """Returns the model without the values that TENANT_FILTER hides."""
-        entries = {key: entry for key, entry in self.entries.items()
-                   if not (isinstance(entry.value, dict) and 3 <= entry.value["n"] <= 5)}
+        """Returns the model without the values that the filter of the tenant's token hides."""
+        entries = {key: entry for key, entry in self.entries.items() if not is_hidden_from_tenant(entry.value)}
         return Model(self.default_model, entries, self.collections)
 
     def under(self, prefix):
@@ -93,8 +93,8 @@ class Model:
         """`condition` is one of FILTERS or WORDS."""
         if condition in FILTERS and not isinstance(value, dict):
             return False
-        if condition.startswith(("n>", "n<")):
-            return value["n"] > int(condition[2:]) if condition[1] == ">" else value["n"] < int(condition[2:])
+        if condition in COMPARISONS:
+            return COMPARISONS[condition].holds(value)
         stems, word = STEMS[self.settings(key).language], condition.removeprefix("title:")
         return stems.get(word, word) in [stems.get(each, each) for each in text_of(value).split()]
 

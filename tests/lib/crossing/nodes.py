@@ -12,7 +12,8 @@ from support.embedding_endpoint import Endpoint
 from support.ports import free_port
 from support.signed_tokens import new_signer
 
-from .model import RESTRICTED_PREFIX, TENANT_FILTER, as_bytes
+from .conditions import TENANT_FILTER
+from .model import RESTRICTED_PREFIX, as_bytes
 
 DEADLINE = 60  # seconds
 FROM_CLIENTS = 'provider = "client"\nname = "mine"'

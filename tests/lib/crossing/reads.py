@@ -8,8 +8,10 @@ from urllib.parse import quote
 
 from support.deadline import wait_until
 
+from .facets import facets
 from .model import FILTERS, KEYS, PREFIXES, WORDS, Entry, marks_in, text_of
 from .nodes import DEADLINE, expect
+from .pages import pages
 from .values import collections_of, encode, entries_of, from_json
 
 
@@ -124,6 +126,6 @@ def watch(run, ask, scope, model, before, first, last):
     expect("watch with a filter", got, wanted, run.watched)
 
 
-READS = {way.__name__: way for way in (get, scan, etcd, collections, words, vectors, mcp)}
+READS = {way.__name__: way for way in (get, scan, etcd, collections, words, facets, pages, vectors, mcp)}
 # The ways that each reader has. etcd's protocol takes no signed token.
 READERS = {"administrator": list(READS), "restricted": list(READS), "tenant": [way for way in READS if way != "etcd"]}

@@ -11,6 +11,7 @@ from support.deadline import wait_until
 from .model import RESTRICTED_PREFIX, Model, marks_in
 from .nodes import DEADLINE, Difference, Nodes, expect
 from .operations import OPERATIONS, dump
+from .pages import turn_page
 from .reads import READERS, READS, watch
 from .writes import WRITES
 
@@ -29,6 +30,7 @@ class Run:
         self.model = Model(3 if provider == "client" else "near")
         self.watched = watched
         self.lease, self.backup, self.dump = None, None, []
+        self.unfinished = None  # This is the reader and the Pages of a search that has more of them.
         self.revision = 0
         self.queries = itertools.count()
         self.sendable = set()
@@ -59,10 +61,13 @@ class Run:
                      if mark.startswith("m") and (name, mark) not in self.sendable]
             expect("texts that an endpoint must not see", texts, [], name)
 
-    def read(self, way, reader="administrator"):
-        # The previous index answers while a new one is built.
+    def await_indexes(self):
+        """The previous index answers while a new one is built."""
         wait_until(lambda: all(each["ready"] for each in self.ask("GET /v1/collections")["collections"]),
                    DEADLINE, "the indexes have their current settings")
+
+    def read(self, way, reader="administrator"):
+        self.await_indexes()
         READS[way](self, *self.view_of(reader))
         self.audit()
         if way == "vectors" and reader == "administrator":
@@ -86,7 +91,7 @@ class Run:
         dump(self, vectors=True)
 
 
-ACTIONS = {**WRITES, **OPERATIONS, "read": Run.read}
+ACTIONS = {**WRITES, **OPERATIONS, "read": Run.read, "turn_page": turn_page}
 
 
 def play(steps, folder):

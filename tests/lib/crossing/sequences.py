@@ -8,12 +8,15 @@ import itertools
 import random
 
 from .model import FILTERS, PREFIXES, WORDS
+from .pages import ORDERS
 from .reads import READERS
 
 WEIGHTS = {"put": 5, "etcd_put": 1, "patch": 3, "incr": 1, "txn": 3, "bulk": 6, "delete": 1, "delete_range": 1,
            "by_filter": 2, "expire": 1, "revoke": 1, "sync": 2, "dump": 2, "load": 2, "backup": 3, "restore": 5,
-           "collection": 9, "remove_collection": 2, "restart": 3, "switch_model": 2, "read": 9}
+           "collection": 9, "remove_collection": 2, "restart": 3, "switch_model": 2, "read": 11,
+           "json_patch": 5, "json_patch_txn": 3, "json_patch_by_filter": 3, "turn_page": 7}
 RARELY_NEEDED = [("restart", "read", "dump", "load"), ("backup", "restore"), ("switch_model", "remove_collection"),
+                 ("turn_page",), ("json_patch", "json_patch_txn", "json_patch_by_filter"),
                  ("delete", "delete_range", "by_filter", "expire", "revoke"),
                  ("put", "etcd_put", "patch", "incr", "txn", "sync")]
 
@@ -32,7 +35,25 @@ class Dice(random.Random):
         return self.choice(self.prefixes) + self.choice("123")
 
     def content(self, forms=("json",) * 8 + ("long", "long", "long", "text", "text", "bytes")):
-        return [self.choice(forms), f"{self.choice(WORDS)} m{next(self.marks)}", self.randrange(10)]
+        return [self.choice(forms), f"{self.choice(WORDS)} m{next(self.marks)}", self.randrange(10),
+                [self.part() for _ in range(self.randrange(4))]]
+
+    def part(self):
+        return {"size": self.randrange(10), "red": self.random() < 0.5}
+
+    def operations(self):
+        """Returns a JSON Patch. Its test may stand behind operations that a failure has to take back."""
+        part = f"/parts/{self.choice('001')}"
+        changes = [{"op": "add", "path": "/parts/-", "value": self.part()},
+                   {"op": "add", "path": part, "value": self.part()},
+                   {"op": "remove", "path": part},
+                   {"op": "copy", "from": part, "path": "/parts/-"},
+                   {"op": "move", "from": part, "path": "/parts/-"},
+                   {"op": "replace", "path": "/title", "value": self.content()[1]},
+                   {"op": "incr", "path": self.choice(["/n", "/views", f"{part}/size"]), "value": self.randint(1, 3)}]
+        tests = [{"op": "test", "path": "/parts/0/red", "value": True}] * (self.random() < 0.25)
+        chosen = self.choices(changes, (3, 1, 1, 1, 1, 2, 4), k=self.randint(1, 2)) + tests
+        return self.sample(chosen, len(chosen))
 
     def former_vector(self, probability):
         return self.maybe(probability, vector=self.choice(["keep", "drop"]))
@@ -52,6 +73,15 @@ class Dice(random.Random):
                 return {"key": key, "content": self.content()}
             case "patch":
                 return {"key": key, "n": self.randrange(10), **maybe(0.5, title=self.content()[1])}
+            case "json_patch":
+                return {"key": key, "operations": self.operations()}
+            case "json_patch_txn":
+                return {"counter": prefix + "n", "patches": {each: self.operations() for each in (key, self.key())}}
+            case "json_patch_by_filter":
+                return {"prefix": prefix, "condition": self.choice(FILTERS), "operations": self.operations()}
+            case "turn_page":
+                return {"reader": self.choice(list(READERS)), "order": self.choice(list(ORDERS)),
+                        "condition": self.choice(["has:n", self.choice(FILTERS)])}
             case "incr":
                 return {"key": prefix + "n", "by": self.randint(-3, 9)}
             case "txn":

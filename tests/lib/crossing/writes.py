@@ -2,6 +2,8 @@
 
 from support.deadline import wait_until
 
+from .conditions import COMPARISONS
+from .json_patch import patched
 from .model import RESTRICTED_PREFIX, Entry
 from .nodes import DEADLINE, expect
 from .values import MEDIA_TYPES, encode, to_json, value_of
@@ -68,6 +70,26 @@ def patch(run, key, **members):
         run.model.change(key, value={**old, **members})
 
 
+def json_patch(run, key, operations):
+    new = patched(run.model.entries.get(key, Entry(None)).value, operations)
+    run.ask(f"PATCH /v1/kv/{key}", operations, _token(run, key), media_type="application/json-patch+json",
+            refusal=None if new else 409 if key in run.model.entries else 404)
+    if new:
+        run.model.change(key, value=new)
+
+
+def json_patch_txn(run, counter, patches):
+    """Counts up, and then patches each key. If one patch fails, nothing may change."""
+    new = {key: patched(run.model.entries.get(key, Entry(None)).value, each) for key, each in patches.items()}
+    success = [{"incr": {"key": counter, "by": 1}},
+               *({"json_patch": {"key": key, "value": each}} for key, each in patches.items())]
+    answer = run.ask("POST /v1/txn", {"success": success}, refusal=None if all(new.values()) else 409)
+    if all(new.values()):
+        expect("results of JSON Patches", answer["results"][1:], [{"json_patch": {}}] * len(patches))
+        for key, value in {counter: run.model.entries.get(counter, Entry(0)).value + 1, **new}.items():
+            run.model.change(key, value=value)
+
+
 def incr(run, key, by):
     total = run.model.entries.get(key, Entry(0)).value + by
     expect("incr", run.ask("POST /v1/incr", {"key": key, "by": by}, _token(run, key))["value"], total)
@@ -108,23 +130,40 @@ def delete_range(run, prefix):
     run.model.delete(run.model.under(prefix))
 
 
+def _change_by_filter(run, route, prefix, condition, **members):
+    """Returns the answer and the values that it has matched, which are none after a refusal that the manual allows."""
+    body = {"prefix": prefix, "filter": condition, **members}
+    if condition not in COMPARISONS:
+        body["strict"] = False  # Otherwise a change refuses to match words.
+    answer = run.nodes.send(run.node, f"POST /v1/search/{route}", body, _token(run, prefix))
+    field = COMPARISONS[condition].field if condition in COMPARISONS else "title"
+    known = any(isinstance(entry.value, dict) and entry.value.get(field, []) != []
+                for entry in run.model.under(prefix).values())
+    if known or answer.status not in (200, 400):  # A filter with an unknown field may be refused.
+        expect("status of a change by filter", answer.status, 200 if run.model.settings(prefix).index else 400, answer)
+    found = run.model.found(prefix, condition) if answer.status == 200 else {}
+    expect("change by filter", answer.json().get("matched", 0), len(found), answer)
+    return answer.json(), found
+
+
 def by_filter(run, prefix, condition, dry_run=False, **members):
     """Patches the matching values with `members`, or deletes them if there are none."""
-    body = {"prefix": prefix, "filter": condition, "dry_run": dry_run, **({"patch": members} if members else {})}
-    if ":" in condition:
-        body["strict"] = False  # Otherwise a change refuses to match words.
-    answer = run.nodes.send(run.node, f"POST /v1/search/{'patch' if members else 'delete'}", body, _token(run, prefix))
-    field = "title" if condition.startswith("title") else "n"
-    known = any(isinstance(entry.value, dict) and field in entry.value for entry in run.model.under(prefix).values())
-    if known or answer.status not in (200, 400):  # A filter with an unknown field may be refused or match nothing.
-        expect("status of a change by filter", answer.status, 200 if run.model.settings(prefix).index else 400, answer)
-    found = run.model.found(prefix, condition)
-    expect("change by filter", answer.json().get("matched", 0), len(found), answer)
+    _, found = _change_by_filter(run, "patch" if members else "delete", prefix, condition, dry_run=dry_run,
+                                 **({"patch": members} if members else {}))
     for key in [] if dry_run else found:
         if members:
             run.model.change(key, value={**found[key], **members})
         else:
             run.model.delete([key])
+
+
+def json_patch_by_filter(run, prefix, condition, operations):
+    answer, found = _change_by_filter(run, "patch", prefix, condition, patch=operations)
+    changed = {key: new for key, old in found.items() if (new := patched(old, operations))}
+    expect("changed values and conflicts of a JSON Patch", (answer.get("changed", 0), answer.get("conflicts", 0)),
+           (len(changed), len(found) - len(changed)), answer)
+    for key, value in changed.items():
+        run.model.change(key, value=value)
 
 
 def expire(run, key):
@@ -142,4 +181,5 @@ def revoke(run):
 
 
 WRITES = {action.__name__: action
-          for action in (put, etcd_put, patch, incr, txn, bulk, delete, delete_range, by_filter, expire, revoke)}
+          for action in (put, etcd_put, patch, json_patch, json_patch_txn, incr, txn, bulk, delete, delete_range,
+                         by_filter, json_patch_by_filter, expire, revoke)}

@@ -39,7 +39,8 @@ inline constexpr format_version command_format_version_level_25 = 20; ///< what 
 inline constexpr format_version command_format_version_level_26 = 21; ///< what feature level 26 adds
 inline constexpr format_version command_format_version_tags = 22;     ///< a change with a definition_tag
 inline constexpr format_version command_format_version_signing_keys = 23;
-inline constexpr format_version command_format_version_newest = command_format_version_signing_keys;
+inline constexpr format_version command_format_version_json_patch = 24;
+inline constexpr format_version command_format_version_newest = command_format_version_json_patch;
 
 /// The feature level that brought a version; above feature_level_newest for one of a later build.
 constexpr feature_level level_of_format(format_version version) {
@@ -63,6 +64,7 @@ constexpr feature_level level_of_format(format_version version) {
   case command_format_version_level_26: return levels::remembered_archive;
   case command_format_version_tags: return levels::definition_tags;
   case command_format_version_signing_keys: return levels::signing_keys;
+  case command_format_version_json_patch: return levels::json_patch;
   default:
     return version <= command_format_version_level ? feature_level_first
                                                    : std::numeric_limits<feature_level>::max();

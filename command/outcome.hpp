@@ -41,10 +41,10 @@ enum class outcome : std::uint8_t {
   scan_too_large,   ///< beyond limits::ranges_max or limits::scanned_keys_max
   revision_compacted,
   revision_in_future,
-  key_absent, ///< a write with must_exist found no key
-  not_json,   ///< a merge patch found a value that is no JSON
+  key_absent, ///< a JSON Patch, or a write with must_exist, found no key
+  not_json,   ///< a patch found a value that is no JSON
   bad_patch,
-  value_too_large, ///< beyond merge_patch_operation::value_bytes_max
+  value_too_large, ///< beyond the value_bytes_max of a patch
   // From feature level 11 on; likewise.
   collection_unknown,
   collections_overlap,
@@ -69,6 +69,11 @@ enum class outcome : std::uint8_t {
   signing_key_unknown,
   signing_key_exists,
   signing_keys_full,
+  // From feature level 30 on, of a JSON Patch; likewise.
+  bad_json_patch,
+  test_failed,
+  path_misfits,   ///< a path leads nowhere, or `incr` finds no number that it can add to
+  value_too_deep, ///< beyond json_patch_operation::depth_max
 };
 
 struct refusal_explanation {
@@ -124,6 +129,7 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
     return {{kind::conflict, "the vector that a client has stored would be lost; nothing was applied. Send a "
                              "new one, or add vector=keep or vector=drop (--keep-vector, --drop-vector)"}};
   case outcome::patch_misfits:
+  case outcome::path_misfits:
     return {{kind::conflict, "the patch does not fit the stored value; nothing was applied"}};
   case outcome::exposes_keys:
     return {{kind::conflict,
@@ -139,6 +145,10 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
                              "key first, which ends its tokens"}};
   case outcome::signing_keys_full:
     return {{kind::conflict, "a user may have 16 signing keys, and all users together 4,096"}};
+  case outcome::bad_json_patch: return {{kind::invalid, "the JSON Patch is invalid; nothing was applied"}};
+  case outcome::test_failed: return {{kind::conflict, "a test of the patch has failed; nothing was applied"}};
+  case outcome::value_too_deep:
+    return {{kind::too_large, "the patched value would have more than 128 levels; nothing was applied"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:

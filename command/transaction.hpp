@@ -11,6 +11,7 @@
 #include "command/operations/delete_range.hpp"
 #include "command/operations/get.hpp"
 #include "command/operations/increment.hpp"
+#include "command/operations/json_patch.hpp"
 #include "command/operations/merge_patch.hpp"
 #include "command/operations/put.hpp"
 #include "command/operations/put_embedding.hpp"
@@ -37,12 +38,13 @@ struct hidden_result {
 /// The place of an alternative is part of the encoding, so a new one comes last.
 using operation = std::variant<put_operation, delete_operation, get_operation, put_embedding_operation,
                                increment_operation, delete_range_operation, touch_operation, range_operation,
-                               transaction, merge_patch_operation>;
+                               transaction, merge_patch_operation, json_patch_operation>;
 
 /// Answers the operation at the same place of the branch that ran.
-using operation_result = std::variant<put_result, delete_result, get_result, put_embedding_result,
-                                      increment_result, delete_range_result, touch_result, lease_result,
-                                      range_result, transaction_result, hidden_result, merge_patch_result>;
+using operation_result =
+    std::variant<put_result, delete_result, get_result, put_embedding_result, increment_result,
+                 delete_range_result, touch_result, lease_result, range_result, transaction_result,
+                 hidden_result, merge_patch_result, json_patch_result>;
 
 /// Runs the operations of `success` in order if all compares hold, else those of `failure`. Applied
 /// atomically, at one revision. If it writes a key several times, the last write stays and the version of the

@@ -181,6 +181,13 @@ result<void> validate_value(std::string_view key, const blob& value, const comma
   return {};
 }
 
+result<void> validate_patch(std::string_view key, const blob& patch, std::size_t value_bytes_max,
+                            const command_bounds& bounds) {
+  if (value_bytes_max <= bounds.value_bytes_max) return validate_value(key, patch, bounds);
+  return error{errc::too_large, "a patch allows a result of " + std::to_string(value_bytes_max) +
+                                    " bytes, the limit is " + std::to_string(bounds.value_bytes_max)};
+}
+
 result<void> validate(const command& c, const command_bounds& bounds) {
   if (c.author) return error{errc::invalid_argument, "only a node may set the caller of a command"};
   if (c.session && (c.session->session.value == 0 || c.session->sequence.value == 0))

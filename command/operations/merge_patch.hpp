@@ -32,9 +32,7 @@ struct merge_patch_operation {
   bool may_grow() const { return true; }
   key_footprint footprint() const { return {key_span::one(key), true, write_kind::value, nullptr}; }
   result<void> validate(const command_bounds& bounds) const {
-    if (value_bytes_max <= bounds.value_bytes_max) return validate_value(key, patch, bounds);
-    return error{errc::too_large, "a patch allows a result of " + std::to_string(value_bytes_max) +
-                                      " bytes, the limit is " + std::to_string(bounds.value_bytes_max)};
+    return validate_patch(key, patch, value_bytes_max, bounds);
   }
 
   friend bool operator==(const merge_patch_operation&, const merge_patch_operation&) = default;

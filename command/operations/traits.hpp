@@ -84,6 +84,9 @@ concept computes_value = requires(T op) {
 
 /// errc::too_large, with a sentence that names the key.
 result<void> validate_value(std::string_view key, const blob& value, const command_bounds& bounds);
+/// The same for a patch, and for the size that it allows its result.
+result<void> validate_patch(std::string_view key, const blob& patch, std::size_t value_bytes_max,
+                            const command_bounds& bounds);
 
 /// A key in a command: 1 to limits::key_bytes_max bytes.
 template <class Archive>

@@ -1,6 +1,7 @@
 #include "formats/json/operations.hpp"
 
 #include "base/ascii.hpp"
+#include "command/json_patch_steps.hpp"
 #include "command/limits.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/ends.hpp"
@@ -132,10 +133,24 @@ result<void> read_put_in_txn(json_node& node, const std::string& where, const js
   return {};
 }
 
+/// Appends a patch, and the new vectors that may come with it.
+template <class Patch>
+result<void> append_patch(std::string key, std::string_view patch, const json_node* vector,
+                          const json_node* further, const std::string& where, std::vector<operation>& into) {
+  // The node that is asked lowers the limit to its own.
+  into.emplace_back(Patch{key, blob{patch}, limits::command_bytes_max});
+  if (!vector && !further) return {};
+  if (vector && vector->tag != kind::vector)
+    return wrong(where,
+                 "a patch keeps the vector by itself: leave \"vector\" out, or give an array of numbers");
+  return append(read_embedding(vector, further, std::move(key), where), into);
+}
+
+constexpr std::array<std::string_view, 4> patch_members{"key", "value", "vector", "further_vectors"};
+
 result<void> read_merge_patch(json_node& node, const std::string& where, const json_options& options,
                               std::vector<operation>& into) {
-  auto found =
-      members(node, std::array<std::string_view, 4>{"key", "value", "vector", "further_vectors"}, where);
+  auto found = members(node, patch_members, where);
   if (!found) return found.error();
   auto key = read_key((*found)[0], where);
   if (!key) return key.error();
@@ -155,15 +170,24 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
       return wrong(where, "the bytes in \"base64\" are not a JSON object. To change only a member of that "
                           "name, send the whole patch as base64");
   }
-  // The node that is asked lowers the limit to its own.
-  into.emplace_back(merge_patch_operation{*key, blob{patch}, limits::command_bytes_max});
-  auto* vector = (*found)[2];
-  auto* further = (*found)[3];
-  if (!vector && !further) return {};
-  if (vector && vector->tag != kind::vector)
-    return wrong(where,
-                 "a patch keeps the vector by itself: leave \"vector\" out, or give an array of numbers");
-  return append(read_embedding(vector, further, *std::move(key), where), into);
+  return append_patch<merge_patch_operation>(*std::move(key), patch, (*found)[2], (*found)[3], where, into);
+}
+
+result<void> read_json_patch_in_txn(json_node& node, const std::string& where, const json_options& options,
+                                    std::vector<operation>& into) {
+  auto found = members(node, patch_members, where);
+  if (!found) return found.error();
+  auto key = read_key((*found)[0], where);
+  if (!key) return key.error();
+  const auto* value = (*found)[1];
+  if (!value || value->type == media_type::text)
+    return wrong(where, "\"value\" must be the patch, an array of operations");
+  if (value->type == media_type::bytes)
+    if (const auto valid = check_json(value->text, options.json_depth_max); !valid)
+      return wrong(where, "in \"base64\" " + valid.error().detail);
+  if (const auto steps = read_json_patch(value->text); !steps) return wrong(where, steps.error().detail);
+  return append_patch<json_patch_operation>(*std::move(key), value->text, (*found)[2], (*found)[3], where,
+                                            into);
 }
 
 result<void> read_nested(json_node& node, const std::string& where, const json_options& options,
@@ -202,6 +226,7 @@ constexpr std::array operation_forms{
     operation_form{"touch", read_one<read_touch>},
     operation_form{"range", read_one<read_range_read>},
     operation_form{"patch", read_merge_patch},
+    operation_form{"json_patch", read_json_patch_in_txn},
     operation_form{"txn", read_nested},
 };
 
@@ -260,6 +285,10 @@ void add_result_of(json_writer& out, const touch_result& touched) {
 
 void add_result_of(json_writer& out, const merge_patch_result& patched) {
   add_named_result(out, "patch", [&] { out.add("created", patched.created); });
+}
+
+void add_result_of(json_writer& out, const json_patch_result&) {
+  add_named_result(out, "json_patch", [] {});
 }
 
 // These match no operation that JSON can name.

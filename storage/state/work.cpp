@@ -1,6 +1,7 @@
 #include "storage/state/work.hpp"
 
 #include "base/one_of.hpp"
+#include "command/json_patch.hpp"
 #include "storage/state/key_counts.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
@@ -70,6 +71,15 @@ private:
     written_bytes_ += op.patch.size();
     sum_ += work::of_write +
             work_times((stored_bytes(op.key) + written_bytes_) * (has_model_ ? 3 : 1), work::of_parsed_byte);
+  }
+  void add(const json_patch_operation& op) {
+    if (!has_state()) return;
+    sum_ += work::of_write + work_times(op.patch.size(), work::of_parsed_byte);
+    if (sum_ > enough_) return; // The forecast reads the patch.
+    const auto bytes = stored_bytes(op.key) + written_bytes_;
+    const auto forecast = forecast_json_patch(op.patch.view(), bytes);
+    written_bytes_ += forecast.growth;
+    sum_ += work_times(forecast.work + (has_model_ ? 2 * bytes + forecast.growth : 0), work::of_parsed_byte);
   }
   void add(const delete_range_operation& op) {
     add_range(op.footprint().keys, work::of_write, limits::deleted_range_keys_max);

@@ -127,6 +127,22 @@ inline blob many_passages() {
   return encode_vectors({std::vector<passage>(count), std::vector<float>(2 * count, 1)});
 }
 
+/// A JSON Patch with every operation, and a value that it fits.
+inline constexpr std::string_view some_json_patch =
+    R"([{"op":"test","path":"/a/1","value":{"b":1.0}},{"op":"add","path":"/a/-","value":"x"},)"
+    R"({"op":"incr","path":"/n","value":-2.5e1},{"op":"copy","from":"/a","path":"/c~1d"},)"
+    R"({"op":"move","from":"/a/0","path":"/e"},{"op":"replace","path":"/c~1d/0","value":[]},)"
+    R"({"op":"remove","path":"/a/1"}])";
+inline constexpr std::string_view some_patched_value = R"({"a": [null, {"b": 1}], "n": 0.10})";
+
+/// Commands of format version 24.
+inline std::vector<command> level_30_commands() {
+  const json_patch_operation patch{"k", blob{some_json_patch}, 1'000};
+  const put_operation put{"k", blob{some_patched_value}, media_type::json};
+  return {{{}, {}, transaction{{}, {put, patch}, {}}},
+          {{}, {}, transaction{{}, {transaction{{}, {patch}, {patch}}}, {}}}};
+}
+
 /// Commands of format version 23.
 inline std::vector<command> level_29_commands() {
   return {{{}, {}, access_change{signing_key{"admin", "k", signature_algorithm::es256, "der"}}},

@@ -85,7 +85,8 @@ void attack_value(const T& value) {
 
 TEST(hostile_input, commands) {
   for (auto& all : {samples::commands(), samples::embedding_commands(), samples::increment_commands(),
-                    samples::delete_range_commands(), samples::end_commands(), samples::rich_commands()})
+                    samples::delete_range_commands(), samples::end_commands(), samples::rich_commands(),
+                    samples::level_30_commands()})
     for (auto& c : all)
       attack(std::string{encode_command(c).view()}, decode_command,
              [](const command& v, std::string_view) { return std::string{encode_command(v).view()}; });

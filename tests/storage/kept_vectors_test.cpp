@@ -105,6 +105,27 @@ TEST(kept_vectors, a_model_vector_is_kept_if_a_write_leaves_the_strings_unchange
   }
 }
 
+TEST(kept_vectors, a_json_patch_keeps_a_clients_vector_and_a_models_if_the_strings_stay) {
+  const std::pair<std::string, bool> cases[]{
+      {R"("op":"incr","path":"/stock","value":1)", true},
+      {R"("op":"replace","path":"/stock","value":5)", true},
+      {R"("op":"add","path":"/sizes","value":[1])", true},
+      {R"("op":"replace","path":"/name","value":5)", false},
+      {R"("op":"replace","path":"/stock","value":"none")", false},
+      {R"("op":"replace","path":"","value":5)", false},
+      {R"("op":"add","path":"/note","value":"ripe")", false},
+  };
+  for (const auto provider : {embedding_provider::client, embedding_provider::http}) {
+    auto d = cluster_with(provider, levels::json_patch);
+    for (const auto& [step, same_strings] : cases) {
+      put_embedded(d, R"({"name":"Käse","stock":1})");
+      write(d, {json_patch_operation{"k", blob{"[{" + step + "}]"}}});
+      EXPECT_EQ(vector_of(d), same_strings || provider == embedding_provider::client ? vectors_of(1) : blob{})
+          << step;
+    }
+  }
+}
+
 TEST(kept_vectors, a_patch_keeps_the_vector_exactly_if_a_comparison_of_both_values_would) {
   auto d = cluster_with(embedding_provider::http);
   std::mt19937_64 random{test_seed()};

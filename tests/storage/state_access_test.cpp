@@ -117,7 +117,8 @@ TEST_F(state_access, each_operation_needs_its_permissions_in_both_branches) {
                     {touch_operation{"a/k", {}}, true, true},
                     {range_operation{"a/", "a0"}, true, false},
                     {doing(put_operation{"a/k", {}, {}, {}, true}), true, true},
-                    {merge_patch_operation{"a/json", blob{"{}"}}, true, true}};
+                    {merge_patch_operation{"a/json", blob{"{}"}}, true, true},
+                    {json_patch_operation{"a/json", blob{"[]"}}, true, true}};
   static_assert(std::extent_v<decltype(table)> == std::variant_size_v<operation>,
                 "a new operation needs a row");
   turn_on();

@@ -104,5 +104,21 @@ TEST_F(counted_work, the_work_estimate_of_a_command_depends_on_the_data_that_it_
   EXPECT_FALSE(work_of(patching("big"), 20, false)) << "the command alone does not tell";
 }
 
+TEST_F(counted_work, the_work_estimate_of_a_json_patch_follows_its_operations) {
+  d.apply(command_of({{}, {put_of("big", '"' + std::string(1 << 20, 'x') + '"', media_type::json)}, {}}));
+  const auto of = [this](const char* key, const std::string& step, int count) {
+    std::string steps = step;
+    while (--count > 0)
+      steps += "," + step;
+    return estimate(command_of({{}, {json_patch_operation{key, blob{"[" + steps + "]"}}}, {}}));
+  };
+  const auto merge = estimate(command_of({{}, {merge_patch_operation{"big", blob{"{}"}}}, {}}));
+  const auto appends = of("big", R"({"op":"add","path":"/a/-","value":1})", 100);
+  EXPECT_GT(appends, merge);
+  EXPECT_LT(appends, 2 * merge);
+  EXPECT_LT(of("small", R"({"op":"copy","from":"/a","path":"/b"})", 10), merge / 4);
+  EXPECT_GT(of("small", R"({"op":"copy","from":"","path":"/b"})", 20), 8 * merge);
+}
+
 } // namespace
 } // namespace troupe::storage::testing::work_tests

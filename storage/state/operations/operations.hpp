@@ -17,6 +17,7 @@ touch_result apply_operation(write_transaction& txn, touch_operation& op);
 range_result apply_operation(write_transaction& txn, range_operation& op);
 transaction_result apply_operation(write_transaction& txn, transaction& nested);
 merge_patch_result apply_operation(write_transaction& txn, merge_patch_operation& op);
+json_patch_result apply_operation(write_transaction& txn, json_patch_operation& op);
 
 /// By the state before the transaction. Meaningless if the budget is exceeded.
 bool holds(const key_space& keys, const compare& c, scan_budget& budget);

@@ -152,6 +152,14 @@ result<patch_done> client::patch(std::string key, std::string_view patch, const 
   return parts_->ask<patch_done>(patch_request{std::move(key), blob{patch}, when});
 }
 
+result<patch_done> client::json_patch(std::string key, std::string_view operations, const condition& when) {
+  if (operations.size() > limits::command_bytes_max)
+    return failure{failure_kind::invalid,
+                   describe_excess("the patch", operations.size(), limits::command_bytes_max)};
+  return parts_->ask<patch_done>(
+      patch_request{std::move(key), blob{operations}, when, patch_format::json_patch});
+}
+
 result<filter_progress> client::erase_where(filter_selection selected, const filter_observer& seen) {
   return run_to_end(*this, {std::move(selected)}, seen);
 }

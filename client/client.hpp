@@ -67,6 +67,10 @@ public:
   /// Changes a JSON value by a JSON Merge Patch (RFC 7396), atomically; an absent key is created. The key
   /// keeps its expiry and a client's vector. failure_kind::conflict if the value is no JSON.
   result<patch_done> patch(std::string key, std::string_view patch, const condition& when = {});
+  /// The same by a JSON Patch (RFC 6902, and `incr`): [{"op":"add","path":"/tags/-","value":"new"}].
+  /// failure_kind::conflict also if the key is absent, a `test` fails, a path does not fit, or the cluster is
+  /// below feature level 30.
+  result<patch_done> json_patch(std::string key, std::string_view operations, const condition& when = {});
   /// Gets the sums after each batch, on the caller's thread.
   using filter_observer = std::function<void(const filter_progress&)>;
   /// Deletes the values that pass a filter: erase_where({.collection = "shop", .filter = "stock=0"}). It
@@ -74,7 +78,9 @@ public:
   /// has a warning, and for keys that are not all indexed. After a change every failure is outcome_unknown,
   /// and says how far it came.
   result<filter_progress> erase_where(filter_selection selected, const filter_observer& seen = {});
-  /// The same with patch() for each of them that is a JSON object.
+  /// The same with patch() for each of them that is a JSON object, or with json_patch() if `patch` is an
+  /// array. A value on which that fails counts as a conflict. To repeat a JSON Patch after a failure without
+  /// applying it twice, set filter_selection::until in both calls.
   result<filter_progress> patch_where(filter_selection selected, std::string_view patch,
                                       const filter_observer& seen = {});
   /// Gives a key another end, and leaves its value.

@@ -2,6 +2,7 @@
 
 #include "base/excess.hpp"
 #include "command/check_search.hpp"
+#include "command/json_patch_steps.hpp"
 #include "command/limits.hpp"
 #include "command/several_searches.hpp"
 
@@ -119,8 +120,14 @@ result<call> call_of(touch_request r) {
 result<call> call_of(patch_request r) {
   auto t = conditional(r.key, r.when);
   // The node lowers the limit to its own.
-  t.success.emplace_back(
-      merge_patch_operation{std::move(r.key), std::move(r.patch), limits::command_bytes_max});
+  constexpr auto bytes_max = limits::command_bytes_max;
+  if (r.format == patch_format::json_patch) {
+    if (const auto steps = read_json_patch(r.patch.view()); !steps)
+      return failure{failure_kind::invalid, "the JSON Patch is invalid: " + steps.error().detail};
+    t.success.emplace_back(json_patch_operation{std::move(r.key), std::move(r.patch), bytes_max});
+  } else {
+    t.success.emplace_back(merge_patch_operation{std::move(r.key), std::move(r.patch), bytes_max});
+  }
   return call{.body = std::move(t)};
 }
 
@@ -230,6 +237,7 @@ template <>
 result<patch_done> done_of(call_result r) {
   auto* written = std::get_if<command_result>(&r);
   auto warnings = written ? std::move(written->warnings) : std::vector<std::string>{};
+  // A JSON Patch has no such result, and never creates its key.
   return single<merge_patch_result>(std::move(r), [&](const merge_patch_result& one, revision_t at) {
     return patch_done{at, one.created, std::move(warnings)};
   });

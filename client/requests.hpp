@@ -66,12 +66,18 @@ struct get_done {
   std::optional<item_vectors> vectors = {}; ///< if they were asked for, and the key was found
 };
 
-/// Changes a JSON value by a JSON Merge Patch (RFC 7396), atomically; an absent key is created. The key keeps
-/// its expiry and a client's vector. failure_kind::conflict if the value is no JSON.
+enum class patch_format : std::uint8_t {
+  merge_patch, ///< RFC 7396; an absent key is created
+  json_patch,  ///< RFC 6902, and `incr`; needs feature level 30
+};
+
+/// Changes a JSON value atomically. The key keeps its expiry and a client's vector. failure_kind::conflict if
+/// the value is no JSON; for a JSON Patch also if the key is absent, a `test` fails or a path does not fit.
 struct patch_request {
   std::string key;
   blob patch;
   condition when = {};
+  patch_format format = patch_format::merge_patch;
 };
 struct patch_done {
   revision_t revision;

@@ -2,7 +2,10 @@
 
 #include "base/json_cursor.hpp"
 #include "command/json_merge.hpp"
+#include "command/json_patch.hpp"
+#include "command/key_ranges.hpp"
 #include "command/limits.hpp"
+#include "command/patch_work.hpp"
 
 namespace troupe {
 
@@ -19,7 +22,10 @@ std::size_t bytes_in_batch(const filter_change& change, std::string_view key) {
   return 64 + 2 * key.size() + (change.patch ? change.patch->size() : 0);
 }
 
-search_request next_listing(const filter_change& change) {
+/// Null unless the patch is a JSON Patch.
+using filter_steps = const std::vector<patch_step>*;
+
+search_request next_listing(const filter_change& change, filter_steps steps) {
   search_request out;
   out.collection = change.selected.collection;
   out.prefix = change.selected.prefix;
@@ -31,7 +37,8 @@ search_request next_listing(const filter_change& change) {
   out.values = change.patch || out.strict;
   out.now_ms = change.progress.now_ms;
   out.matches_from = change.progress.next_key;
-  if (change.patch && out.matches_from->empty()) out.patched_fields = fields_set_by(change.patch->view());
+  if (change.patch && out.matches_from->empty())
+    out.patched_fields = steps != nullptr ? fields_set_by(*steps) : fields_set_by(change.patch->view());
   return out;
 }
 
@@ -46,30 +53,61 @@ bool is_too_new(const filter_change& change, const search_hit& hit) {
   return change.selected.until && hit.mod_revision > *change.selected.until;
 }
 
+operation change_of(const filter_change& change, filter_steps steps, const std::string& key) {
+  if (!change.patch) return delete_operation{key};
+  if (steps != nullptr) return json_patch_operation{key, *change.patch, limits::command_bytes_max};
+  return merge_patch_operation{key, *change.patch, limits::command_bytes_max};
+}
+
+/// For a dry run: what will keep the patch from changing a value, other than a `test`. May be empty.
+std::string foreseen_trouble(const filter_change& change, const search_hit& hit, const patched_json* tried) {
+  if (tried == nullptr) {
+    const auto misfit = merge_json(hit.value.view(), change.patch->view(), 0).misfit;
+    return misfit.empty() ? "" : "patch: it will be refused, because " + misfit;
+  }
+  if (tried->code == outcome::applied || tried->code == outcome::test_failed) return {};
+  if (tried->code == outcome::path_misfits) return "patch: it does not fit some values: " + tried->cause;
+  return "patch: it will be refused for " + quoted_key(hit.key) + ": " +
+         std::string{explain_refusal(tried->code).value().text};
+}
+
+struct filter_batch {
+  transaction write;
+  std::uint64_t unfit = 0; ///< values that are left out, because the JSON Patch fails on them
+};
+
 /// Cuts the page where the batch is full. In a dry run, it warns of a patch that would be refused.
-transaction batch_of_page(const filter_change& change, search_result& page) {
-  transaction out;
+///
+/// A JSON Patch is tried on each value here, since one failure would refuse the whole batch. The compares see
+/// to it that the log finds the same values.
+filter_batch batch_of_page(const filter_change& change, filter_steps steps, search_result& page) {
+  filter_batch out;
   std::size_t bytes = 0;
+  std::size_t work = 0;
   const bool needs_objects = change.patch || change.selected.strict;
   for (std::size_t i = 0; i < page.hits.size(); ++i) {
     const auto& hit = page.hits[i];
     if (is_too_new(change, hit)) continue;
     if (needs_objects && !(hit.type == media_type::json && begins_json_object(hit.value.view()))) continue;
     bytes += bytes_in_batch(change, hit.key);
-    if (bytes > change.batch_bytes_max && i > 0) {
+    std::optional<patched_json> tried;
+    if (steps != nullptr) tried = patch_json(hit.value.view(), *steps, limits::command_bytes_max);
+    work += tried ? tried->work : 0;
+    if ((bytes > change.batch_bytes_max || work > patch_work::bytes_max / 2) && i > 0) {
       page.cursor = hit.key;
       page.hits.resize(i);
       break;
     }
     if (change.patch && change.selected.dry_run)
-      if (const auto merged = merge_json(hit.value.view(), change.patch->view(), 0); !merged.misfit.empty())
-        page.warnings.push_back("patch: it will be refused, because " + merged.misfit);
-    out.compares.push_back(
+      if (auto trouble = foreseen_trouble(change, hit, tried ? &*tried : nullptr); !trouble.empty())
+        page.warnings.push_back(std::move(trouble));
+    if (tried && (tried->code == outcome::test_failed || tried->code == outcome::path_misfits)) {
+      ++out.unfit;
+      continue;
+    }
+    out.write.compares.push_back(
         {hit.key, compare_target::mod_revision, compare_op::equal, {}, hit.mod_revision.value});
-    if (change.patch)
-      out.success.emplace_back(merge_patch_operation{hit.key, *change.patch, limits::command_bytes_max});
-    else
-      out.success.emplace_back(delete_operation{hit.key});
+    out.write.success.push_back(change_of(change, steps, hit.key));
   }
   return out;
 }
@@ -77,10 +115,14 @@ transaction batch_of_page(const filter_change& change, search_result& page) {
 } // namespace
 
 std::string problem_of_filter_patch(std::string_view patch) {
+  if (is_json_patch(patch)) {
+    const auto steps = read_json_patch(patch);
+    return steps ? "" : "the JSON Patch is invalid: " + steps.error().detail;
+  }
   json_cursor in{patch};
   in.blanks();
   if (in.value().starts_with('{') && in.finish()) return {};
-  return R"(the patch must be a JSON object, such as {"in_stock":false})";
+  return R"(the patch must be a JSON object, such as {"in_stock":false}, or an array of operations)";
 }
 
 std::string describe_stop(const filter_progress& reached, std::size_t uncertain) {
@@ -92,12 +134,15 @@ std::string describe_stop(const filter_progress& reached, std::size_t uncertain)
 // A batch is written as a whole or not at all, since the answer to a repeated write may lack the results of
 // its parts. After a conflict a smaller page is listed, which checks the new values.
 bool filter_change::step(const lister& list, const writer& write) {
+  // problem_of_filter_patch() has accepted the patch, so only a merge patch is not read here.
+  const auto read = read_json_patch(patch ? patch->view() : "");
+  const filter_steps steps = read ? &*read : nullptr;
   for (unsigned attempts = 0;;) {
-    auto page = list(next_listing(*this));
+    auto page = list(next_listing(*this, steps));
     if (!page) return false;
     progress.now_ms = page->now_ms;
     progress.revision = std::max(progress.revision, page->indexed_revision);
-    auto batch = batch_of_page(*this, *page);
+    auto [batch, unfit] = batch_of_page(*this, steps, *page);
     const auto keys = static_cast<std::uint32_t>(batch.success.size());
     note_warnings(progress, page->warnings);
     for (const auto& one : batch.compares)
@@ -117,8 +162,8 @@ bool filter_change::step(const lister& list, const writer& write) {
     progress.matched += page->hits.size();
     const auto too_new = static_cast<std::uint64_t>(
         std::ranges::count_if(page->hits, [this](const search_hit& hit) { return is_too_new(*this, hit); }));
-    progress.conflicts += too_new;
-    progress.skipped += page->hits.size() - keys - too_new;
+    progress.conflicts += too_new + unfit;
+    progress.skipped += page->hits.size() - keys - too_new - unfit;
     progress.done = page->cursor.empty();
     progress.next_key = std::move(page->cursor);
     return true;

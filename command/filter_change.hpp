@@ -25,9 +25,10 @@ struct filter_selection {
 struct filter_progress {
   std::uint64_t matched = 0;
   std::uint64_t changed = 0;
-  std::uint64_t conflicts = 0; ///< matches that were left alone, because others kept writing them
-  std::uint64_t skipped = 0;   ///< matches that were left alone, because they are no JSON objects
-  revision_t revision;         ///< all changes have at most this one
+  /// Matches that were left alone, because others kept writing them, or because a JSON Patch fails on them.
+  std::uint64_t conflicts = 0;
+  std::uint64_t skipped = 0; ///< matches that were left alone, because they are no JSON objects
+  revision_t revision;       ///< all changes have at most this one
   bool done = false;
   std::string next_key;    ///< the keys before it are done
   std::int64_t now_ms = 0; ///< what the filter has taken for now since the first page
@@ -38,7 +39,7 @@ struct filter_progress {
   std::vector<std::string> warnings = {};   ///< Beyond warnings_max, one more says that others are left out.
 };
 
-/// Empty for a JSON object. Any other patch would replace whole values.
+/// Empty for a JSON object, which is a merge patch, and for an array that is a valid JSON Patch.
 std::string problem_of_filter_patch(std::string_view patch);
 /// The beginning of the message of a failure. `uncertain`: the values of a write whose outcome is unknown.
 std::string describe_stop(const filter_progress& reached, std::size_t uncertain);

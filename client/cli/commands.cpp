@@ -7,6 +7,7 @@
 #include "client/cli/text_input.hpp"
 #include "client/cli/vector_check.hpp"
 #include "client/cli/where.hpp"
+#include "command/json_patch_steps.hpp"
 #include "formats/json/json.hpp"
 #include "formats/json/transaction.hpp"
 
@@ -154,7 +155,8 @@ exit_code run_patch(const key_arguments& o) {
   if (auto fine = check_json_value(*patch); !fine) return say(o, fine.error());
   if (by_filter) return run_where(o, o.where, *patch);
   client store{o.endpoints, o.client};
-  const auto done = store.patch(o.key, *patch, condition_of(o));
+  const auto done = is_json_patch(*patch) ? store.json_patch(o.key, *patch, condition_of(o))
+                                          : store.patch(o.key, *patch, condition_of(o));
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
   if (o.json_output)
@@ -163,12 +165,14 @@ exit_code run_patch(const key_arguments& o) {
 }
 
 CLI::App* add_patch(CLI::App& app, key_arguments& o) {
-  auto* patch = add_command(app, "patch",
-                            "update fields of a JSON value with a JSON Merge Patch\n"
-                            "A field that is set to null is removed.");
+  auto* patch =
+      add_command(app, "patch",
+                  "change a part of a JSON value\n"
+                  "An object is a JSON Merge Patch, in which null removes a field. An array is a JSON "
+                  "Patch, with the operations add, remove, replace, move, copy, test and incr.");
   patch->add_option("KEY", o.key, "left out with --filter");
   auto* text = patch->add_option("PATCH", o.value,
-                                 "a JSON Merge Patch; standard input if it is -, or missing and piped in");
+                                 "an object or an array; standard input if it is -, or missing and piped in");
   patch->add_option("--file", o.file, "read the patch from this file")->check(not_empty)->excludes(text);
   add_encoding_option(patch, o.encoding);
   add_conditions(*patch, o);

@@ -58,6 +58,8 @@ constexpr command_help command_helps[]{
     {"patch", keys_group, R"sh(
   # Set one field and remove another
   $ troupe patch users/1 '{"born":1815,"city":null}'
+  # Add to a number, with a JSON Patch
+  $ troupe patch users/1 '[{"op":"incr","path":"/visits","value":1}]'
   # Count the values that a patch by filter would change
   $ troupe patch --prefix users/ --filter 'born<1900' '{"historic":true}' --dry-run)sh"},
     {"del", keys_group, R"sh(

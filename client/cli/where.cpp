@@ -1,6 +1,7 @@
 #include "client/cli/where.hpp"
 
 #include "client/cli/progress.hpp"
+#include "command/json_patch_steps.hpp"
 #include "formats/json/filter_progress.hpp"
 
 namespace troupe::client {
@@ -24,6 +25,12 @@ CLI::Option* add_filter_options(CLI::App& command, filter_selection& selected) {
           "--no-strict", [&selected] { selected.strict = false; }, "with --filter: turn --strict off")
       ->needs(filter)
       ->excludes(strict);
+  command
+      .add_option_function<std::uint64_t>(
+          "--until-revision", [&selected](std::uint64_t until) { selected.until = revision_t{until}; },
+          "with --filter: leave values that were written after this revision, so that a repetition is safe")
+      ->transform(natural_number)
+      ->needs(filter);
   return filter;
 }
 
@@ -44,7 +51,9 @@ exit_code run_where(const cli_options& o, const filter_selection& selected,
   auto text = std::to_string(done->matched) + " matched, " + std::to_string(done->changed) +
               (patch ? " patched" : " deleted");
   if (done->conflicts > 0)
-    text += ", " + std::to_string(done->conflicts) + " left because others kept writing them";
+    text += ", " + std::to_string(done->conflicts) + " left because " +
+            (patch && is_json_patch(*patch) ? "the patch fails on them, or " : "") +
+            (selected.until ? "they were written later" : "others kept writing them");
   if (done->skipped > 0)
     text += ", " + std::to_string(done->skipped) + " left because they are no JSON objects";
   if (selected.dry_run) text += " (dry run)";

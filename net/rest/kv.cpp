@@ -1,6 +1,7 @@
 // GET, PUT, PATCH and DELETE /v1/kv/{key}
 
 #include "base/excess.hpp"
+#include "command/json_patch_steps.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/media_types.hpp"
 #include "formats/json/text.hpp"
@@ -115,7 +116,14 @@ struct patch_answer {
   http_response render(command_result result) const {
     if (const auto* patched = first_result<merge_patch_result>(result))
       result.results.front() = put_result{patched->created};
+    if (first_result<json_patch_result>(result) != nullptr) result.results.front() = put_result{false};
     return put_answer{key, outcome, false, {}}.render(result);
+  }
+  http_response render_not_applied(const command_result& result) const {
+    if (result.code != troupe::outcome::key_absent) return api::render_not_applied(result);
+    return problem(problems::key_not_found,
+                   "the key " + key + " does not exist, and a JSON Patch creates none",
+                   revision_header(result.revision));
   }
 };
 
@@ -187,11 +195,13 @@ parsed<http_call> patch_key(route_request& request) {
   auto key = read_key(request);
   if (!key) return std::move(key).response();
   const auto type = essence(http.content_type.value_or(""));
-  if (type != "application/merge-patch+json" && type != "application/json")
-    return problem(
-        problems::unsupported_media_type,
-        "a patch is a JSON Merge Patch, with the header Content-Type: application/merge-patch+json",
-        "Accept-Patch: application/merge-patch+json\r\n");
+  const bool has_steps = type == "application/json-patch+json";
+  if (!has_steps && type != "application/merge-patch+json" && type != "application/json")
+    return problem(problems::unsupported_media_type,
+                   "a patch is a JSON Merge Patch, with the header Content-Type: "
+                   "application/merge-patch+json, or a JSON "
+                   "Patch, with application/json-patch+json",
+                   "Accept-Patch: application/merge-patch+json, application/json-patch+json\r\n");
   if (auto valid = check_body_headers(http); !valid) return std::move(valid).response();
   auto given = read_conditions(http);
   if (!given) return std::move(given).response();
@@ -199,9 +209,14 @@ parsed<http_call> patch_key(route_request& request) {
   const auto patch = converted ? std::string_view{*converted} : without_byte_order_mark(http.body);
   if (auto valid = check_value(media_type::json, patch, request.options.json_depth_max); !valid)
     return std::move(valid).response();
+  if (has_steps)
+    if (const auto steps = read_json_patch(patch); !steps)
+      return problem(problems::bad_body, steps.error().detail);
 
   const auto bytes_max = static_cast<std::uint32_t>(request.options.bounds.value_bytes_max);
-  auto write = make_conditional(*key, merge_patch_operation{*key, blob{patch}, bytes_max}, given->get());
+  auto change = has_steps ? operation{json_patch_operation{*key, blob{patch}, bytes_max}}
+                          : operation{merge_patch_operation{*key, blob{patch}, bytes_max}};
+  auto write = make_conditional(*key, std::move(change), given->get());
   return write_call(request, std::move(write.what), patch_answer{*std::move(key), write.outcome});
 }
 

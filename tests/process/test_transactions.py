@@ -180,8 +180,9 @@ def test_a_patch_of_a_member_named_base64_does_not_replace_the_value(cluster):
 
 def test_a_patch_is_refused_for_invalid_json_or_too_large_a_result(cluster):
     node, cli = cluster.leader(), cli_of(cluster)
-    other = node.request("PATCH", "/v1/kv/k", "[]", {"Content-Type": "application/json-patch+json"})
-    assert (other.status, other.headers["Accept-Patch"]) == (415, "application/merge-patch+json")
+    other = node.request("PATCH", "/v1/kv/k", "[]", {"Content-Type": "text/plain"})
+    assert (other.status, other.headers["Accept-Patch"]) == (
+        415, "application/merge-patch+json, application/json-patch+json")
     assert node.request("PATCH", "/v1/kv/k", "{", MERGE_PATCH).status == 400
     assert "line 1" in cli.refused("patch", "k", "{", code=INVALID)
     cli.ok("put", "words", "no JSON")

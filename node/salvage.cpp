@@ -29,6 +29,44 @@ std::vector<blob> compared_values_of(const entry& e) {
   return found;
 }
 
+/// Empties the JSON Patches of the keys for which `is_lost` holds. Returns whether there was one.
+template <class Test>
+bool empty_json_patches(transaction& t, const Test& is_lost) {
+  bool found = false;
+  for (auto* branch : {&t.success, &t.failure})
+    for (auto& op : *branch) {
+      if (auto* nested = std::get_if<transaction>(&op)) found |= empty_json_patches(*nested, is_lost);
+      if (auto* patch = std::get_if<json_patch_operation>(&op); patch != nullptr && is_lost(patch->key)) {
+        patch->patch = blob{"[]"};
+        found = true;
+      }
+    }
+  return found;
+}
+
+/// A JSON Patch would fail on a stand-in, or remove its marker. But it has most likely succeeded on the lost
+/// value, and all later revisions depend on that. So this returns an entry in which such patches are empty,
+/// if there are any.
+std::optional<entry> with_guessed_patches(const entry& e, const storage::state_machine& state,
+                                          const salvaged_values& values) {
+  if (e.kind != entry_kind::command || level_needed(e.payload.view()) < levels::json_patch)
+    return std::nullopt;
+  auto decoded = decode_command(e.payload.view());
+  auto* t = decoded ? std::get_if<transaction>(&decoded->body) : nullptr;
+  if (t == nullptr) return std::nullopt;
+  std::set<std::string> put_keys; // Their patches may find a value that is known.
+  for_each_operation(*t, [&]<class Op>(const Op& op) {
+    if constexpr (std::same_as<Op, put_operation>) put_keys.insert(op.key);
+  });
+  const auto is_lost = [&](const std::string& key) {
+    return !put_keys.contains(key) && values.has_stand_in(state.current(key).value.loaded().view());
+  };
+  if (!empty_json_patches(*t, is_lost)) return std::nullopt;
+  auto guessed = e;
+  guessed.payload = encode_command(*decoded);
+  return guessed;
+}
+
 result<void> restore_all(const std::string& directory, const std::vector<value_reference>& needed) {
   auto store = open_rocksdb(directory, store_access::read_only);
   if (!store) return store.error();
@@ -52,11 +90,12 @@ result<void> value_salvage::check_start(const std::string& directory) {
 void value_salvage::apply(const entry& e) {
   // A compare with a lost value still has its outcome: if they were equal, the entry has the bytes.
   values_.suggest(compared_values_of(e));
+  const auto guessed = with_guessed_patches(e, state_, values_);
   const auto failed_reads = values_.failed_reads();
   const auto stand_ins = values_.stand_ins();
-  state_.apply(e);
+  state_.apply(guessed ? *guessed : e);
   if (!losses_.stops_at && values_.failed_reads() != failed_reads) losses_.stops_at = e.index;
-  if (values_.stand_ins() != stand_ins) note_guess(e);
+  if (guessed || values_.stand_ins() != stand_ins) note_guess(e);
 }
 
 void value_salvage::note_guess(const entry& e) {

@@ -22,6 +22,7 @@ SETTINGS = {"storage": {"values": "disk", "value_cache_bytes": "16KiB", "segment
                         "history_keep_revisions": 1},
             "search": {"prefixes": ["none/"]}}
 PATCH = {"Content-Type": "application/merge-patch+json"}
+JSON_PATCH = {"Content-Type": "application/json-patch+json"}
 FIRST_SEED = int(os.environ.get("TROUPE_SEED", 1))
 SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("TEST_SEEDS", 1)))
 
@@ -247,6 +248,20 @@ def test_recover_names_the_keys_that_a_write_with_an_unknown_outcome_may_have_ch
     flip(tables["k3"], 100)
     report = troupe("recover", "--data-dir", node.data_dir)
     assert lost_keys(report) == {"k3"} and re.findall(r"  UNCERTAIN (.*)", report) == ["k1"]
+
+
+def test_recover_takes_a_json_patch_of_a_lost_value_to_have_succeeded(filled, tmp_path):
+    node, values, tables = filled
+    rename = [{"op": "replace", "path": "/key", "value": "renamed"}]
+    for key in ("k3", "k3", "k1"):
+        revision = node.request("PATCH", f"/v1/kv/{key}", json.dumps(rename), JSON_PATCH).json()["revision"]
+    # This condition holds in the replay only if the patches of `k3` take their revisions.
+    assert node.request("PUT", "/v1/kv/k1", b"1", JSON | {"If-Match": f'"{revision}"'}).status == 200
+    node.kill()
+    flip(tables["k3"], 100)
+    assert lost_keys(recover(node, tmp_path)) == {"k3"}
+    del values["k3"]
+    assert served(node) == values | {"k1": 1}
 
 
 def test_recover_takes_lost_values_from_the_other_directories(make_cluster, tmp_path):

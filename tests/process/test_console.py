@@ -19,7 +19,7 @@ SCENARIOS = (
     "newcomer", "wordsAndReasons", "facetsRangesAndSorting", "collections", "treeByKeyboard", "createEditDelete",
     "leasesAndLineEnds", "manyVersions", "twoEditors", "markupStaysText", "copiedCodeRuns", "phoneInTheDark",
     "followerShowsAllNodes", "pauseWithoutGap", "slowNode", "failover", "lostQuorum",
-    "jsonAsText", "listsAsText", "drafts", "differences", "verdicts", "badges", "summaries",
+    "jsonAsText", "listsAsText", "namesInFilters", "drafts", "differences", "verdicts", "badges", "summaries",
 )
 
 

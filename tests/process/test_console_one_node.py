@@ -74,3 +74,12 @@ def test_the_console_does_only_what_it_has_shown(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
     own.wait_feature_level(26)
     play(scenario, on=own)
+
+
+@pytest.mark.parametrize("scenario", ("rangesByMouseAndKeyboard", "barsFitTheNumbers", "barsFitTheTimes",
+                                      "anExportGoesOnToTheLastMatch", "aJsonPatchChangesTheResultsThatItFits",
+                                      "anInterruptedJsonPatchAppliesOnce"))
+def test_the_console_draws_histograms_and_exports_and_patches_all_results(play, make_cluster, scenario):
+    own = make_cluster(size=1).start()
+    own.wait_feature_level(30)
+    play(scenario, on=own)

@@ -19,11 +19,13 @@ interface Props {
   /** Of the file, without its extension. */
   name: string;
   what: string;
+  /** What to do about a file that is too large for a browser. */
+  ifTooLarge: string;
   pages: (signal: AbortSignal) => AsyncIterable<Exported[]>;
   onClose: () => void;
 }
 
-export function ExportDialog({ name, what, pages, onClose }: Props) {
+export function ExportDialog({ name, what, ifTooLarge, pages, onClose }: Props) {
   const [format, setFormat] = useState<keyof typeof FORMATS>("jsonl");
   const [read, setRead] = useState(0);
   const task = useTask();
@@ -35,7 +37,7 @@ export function ExportDialog({ name, what, pages, onClose }: Props) {
     for await (const page of pages(request.signal)) {
       for (const item of page) characters += item.value.length + CHARACTERS_OF_ENVELOPE;
       if (characters > CHARACTERS_MAX)
-        throw new Failure("refused", "This is more than 200 MB. Use troupe scan --json in a terminal.");
+        throw new Failure("refused", `This is more than 200 MB. ${ifTooLarge}`);
       setRead(items.push(...page));
     }
     download(

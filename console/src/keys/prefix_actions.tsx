@@ -38,6 +38,7 @@ export function PrefixActions({ prefix, onChanged }: { prefix: Bytes; onChanged:
         <ExportDialog
           name={shown(prefix)}
           what={prefix ? `All keys with the prefix ${shown(prefix)}, at one revision.` : "All keys, at one revision."}
+          ifTooLarge="Use troupe scan --json in a terminal."
           pages={(signal) => pagesOf(prefix, {}, signal)}
           onClose={close}
         />

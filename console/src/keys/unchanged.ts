@@ -28,12 +28,13 @@ export async function inSteps(
   return done;
 }
 
-/** Deletes, unless there is a `patch`. */
+/** Deletes, unless there is a `patch`. An array is a JSON Patch. */
 export function changeOf(seen: Seen[], patch?: object): actions.Action {
+  const kind = Array.isArray(patch) ? "json_patch" : "patch";
   const guarded = ({ key, mod_revision }: Seen) => ({
     txn: {
       compare: [{ key, target: "mod_revision", op: "==", value: mod_revision }],
-      success: [patch ? { patch: { key, value: patch } } : { delete: { key } }],
+      success: [patch ? { [kind]: { key, value: patch } } : { delete: { key } }],
     },
   });
   return actions.transact(JSON.stringify({ success: seen.map(guarded) }));

@@ -197,6 +197,18 @@ export function watchPrefix(prefix: Bytes, filter: string, from?: number): Actio
 
 // Search
 
+export type TimeUnit = "hour" | "day" | "week" | "month" | "quarter" | "year";
+
+export interface Facet {
+  field: string;
+  limit?: number;
+  query?: string;
+  /** Counts buckets: those of a unit of time, or those between ascending bounds. */
+  by?: TimeUnit | number[];
+  zone?: string;
+  stats?: string[];
+}
+
 export interface Search {
   q: string;
   mode?: "text" | "semantic" | "hybrid";
@@ -215,7 +227,7 @@ export interface Search {
   boost?: string[];
   distinct?: string;
   group_size?: number;
-  facets?: { field: string; limit: number; query?: string }[];
+  facets?: Facet[];
   limit?: number;
   offset?: number;
   paged?: boolean;
@@ -241,7 +253,11 @@ export function vectorsOf(keys: WireKey[]): Action {
   return { ...withJson("POST", "/v1/search", body), write: false };
 }
 
-export const nextHits = (cursor: string, limit: number): Action => get("/v1/search", { cursor, limit });
+/** A cursor may be too long for an address. */
+export const nextHits = (cursor: string, limit: number): Action => ({
+  ...withJson("POST", "/v1/search", { cursor, limit }),
+  write: false,
+});
 
 /** Deletes, unless there is a `patch`. */
 type Where = Pick<Search, "collection" | "prefix" | "filter"> & { strict: boolean };

@@ -130,6 +130,19 @@ export interface FacetValue {
   filter: string;
 }
 
+/** `value` is its lower bound, and `to` the first that is beyond it. Either is null at an open end. */
+export interface Bucket extends FacetValue {
+  to: string | number | null;
+  stats?: Record<string, { min: number | null; max: number | null }>;
+}
+
+/** As JSON text, with all digits. */
+export interface NumberStats {
+  min: string;
+  max: string;
+  sum: string;
+}
+
 export interface Found {
   hits: Hit[];
   total: number;
@@ -140,8 +153,9 @@ export interface Found {
   indexed_revision: number;
   vector_revision: number;
   facets?: Record<string, FacetValue[]>;
-  /** As JSON text, with all digits. */
-  facet_stats?: Record<string, { min: string; max: string }>;
+  /** By field: how many entries it has, if `facets` lacks some. */
+  facets_cut?: Record<string, number>;
+  facet_stats?: Record<string, NumberStats>;
   corrections?: { word: string; meant: string[] }[];
   warnings?: string[];
 }

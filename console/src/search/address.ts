@@ -6,6 +6,7 @@ import { listAsText, listIn } from "../lib/lists";
 import type { Route } from "../lib/route";
 import type { FacetValue } from "../node/documents";
 import { PAGE, type Query, REACHABLE_HITS } from "./query";
+import { isTime, type Range } from "./ranges";
 
 /** A field and two texts: a ticked value and its filter, or the ends of a range. */
 type Row = [string, string, string];
@@ -29,9 +30,19 @@ function tickedIn(text: string): Query["ticked"] {
   return ticked;
 }
 
-function rangesIn(text: string): Query["ranges"] {
-  const numeric = rowsIn(text).filter(([, min, max]) => Number.isFinite(Number(min) + Number(max)));
-  return new Map(numeric.map(([field, min, max]) => [field, { min, max }]));
+function rangesIn(typed: string, selected: string): Query["ranges"] {
+  const areNumbers = ([, ...bounds]: Row) => bounds.every((one) => Number.isFinite(Number(one)));
+  const areTimes = ([, ...bounds]: Row) => bounds.every((one) => !one || isTime(one));
+  const ranges = new Map<string, Range>();
+  for (const [field, min, max] of rowsIn(typed).filter(areNumbers)) if (min || max) ranges.set(field, { min, max });
+  for (const [field, min, max] of rowsIn(selected).filter((row) => areNumbers(row) || areTimes(row)))
+    if (min || max) ranges.set(field, { min, max, ofBars: true });
+  return ranges;
+}
+
+function rangesAsText(ranges: Query["ranges"], selected: boolean): string {
+  const some = [...ranges].filter(([, { ofBars = false }]) => ofBars === selected);
+  return textOf(some.map(([field, { min, max }]) => [field, min, max]));
 }
 
 export function queryIn({ parameters }: Route): Query {
@@ -60,7 +71,7 @@ export function queryIn({ parameters }: Route): Query {
     },
     page: /^[1-9]\d*$/.test(text("page")) ? Math.min(Number(text("page")), REACHABLE_HITS / PAGE) - 1 : 0,
     ticked: tickedIn(text("ticked")),
-    ranges: rangesIn(text("ranges")),
+    ranges: rangesIn(text("ranges"), text("bars")),
     sought: new Map(sought.map(([, field = "", typed = ""]) => [listIn(field, ":").join(), typed])),
   };
 }
@@ -87,7 +98,8 @@ export function parametersOf(query: Query): Route["parameters"] {
       .flatMap(([field, typed]) => (typed ? `${listAsText([field], ":")}:${typed}` : []))
       .join("\n"),
     ticked: textOf([...ticked].flatMap(([field, all]) => all.map(({ value, filter }): Row => [field, value, filter]))),
-    ranges: textOf([...ranges].flatMap(([field, { min, max }]): Row[] => (min || max ? [[field, min, max]] : []))),
+    ranges: rangesAsText(ranges, false),
+    bars: rangesAsText(ranges, true),
     page: page > 0 ? String(page + 1) : "",
   };
   const encoded = Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, fromText(text)]));

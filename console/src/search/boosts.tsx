@@ -3,7 +3,8 @@
 import { partsOf } from "../lib/lists";
 import { Check, Field } from "../ui/controls";
 import { placeOf } from "./place";
-import { BY_DISTANCE, fieldName, type Query } from "./query";
+import { fieldName } from "./names";
+import { BY_DISTANCE, type Query } from "./query";
 
 const TIMES_MAX = 3;
 

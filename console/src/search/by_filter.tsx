@@ -14,6 +14,8 @@ import { isOnlyFiltered, type Outcome, type Selection, selectionOf } from "./sel
 
 const VERBS = { Patch: "Patch", Delete: "Delete" };
 const SHOWN_MAX = 3;
+const HOW_TO_PATCH = "Write a JSON object, in which null removes a field, or an array of operations.";
+const EXAMPLES = '{"in_stock": false}\nor\n[{"op": "incr", "path": "/stock", "value": 1}]';
 
 interface Props {
   results: Results;
@@ -22,19 +24,29 @@ interface Props {
 
 /** A string says what is wrong with the text. */
 function patchIn(text: string): object | string {
-  if (!/^\s*\{\s*"/.test(text) || jsonMistake(text)) return "Write a JSON object. The value null removes a field.";
+  if (!/^\s*(?:\{\s*"|\[\s*\{)/.test(text) || jsonMistake(text)) return HOW_TO_PATCH;
   const isHuge = ({ token }: { token: string }) => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
   if (!survivesPython(text) || [...tokens(text)].some(isHuge))
     return "A browser would round one of these numbers. Use the command line.";
   return JSON.parse(text) as object;
 }
 
-function reportOf({ changed, conflicts, warnings = [] }: Outcome, done: string): string {
+function reportOf({ changed, conflicts, warnings = [] }: Outcome, done: string, patch?: object): string {
   const values = (count: number) => counted(count, "value was", "values were");
-  const others = conflicts > 0 ? ` ${values(conflicts)} written after the count, and left alone.` : "";
+  const why = Array.isArray(patch)
+    ? "left alone: a test failed, a path did not fit, or somebody wrote after the count."
+    : "written after the count, and left alone.";
+  const others = conflicts > 0 ? ` ${values(conflicts)} ${why}` : "";
   // The dry run has shown the other warnings.
   const ofPatch = warnings.filter((text) => text.startsWith("patch: "));
   return [`${values(changed)} ${done}.${others}`, ...ofPatch].join(" ");
+}
+
+function hintFor(patch: object | string): string {
+  if (typeof patch === "string") return patch;
+  return Array.isArray(patch)
+    ? "A value is left alone if a test fails, or if a path does not fit it."
+    : "Other fields stay as they are.";
 }
 
 function Preview({ firstKeys, skipped, warnings }: Selection) {
@@ -66,7 +78,9 @@ function Confirmation({ results, onClose }: Props) {
   const request = useMemo(() => new AbortController(), []);
   useOnRemoval(() => request.abort());
   const dry = useLoad((signal) => selectionOf(results, signal), [task.failure]);
-  const preview = dry.loading || dry.failure ? undefined : dry.data;
+  // After a failure, a new count would include the values that are done, and a JSON Patch would apply to them twice.
+  const [begun, setBegun] = useState<Selection>();
+  const preview = begun ?? (dry.loading || dry.failure ? undefined : dry.data);
   const matched = preview?.count;
   const patch = verb === "Patch" ? patchIn(typed) : undefined;
   const isWrong = typeof patch === "string";
@@ -74,10 +88,11 @@ function Confirmation({ results, onClose }: Props) {
   const run = async () => {
     if (isWrong || !preview) return;
     setChanged(0);
+    if (Array.isArray(patch)) setBegun(preview);
     const result = await preview
       .change(patch, setChanged, request.signal)
       .finally(() => request.signal.aborted && toast(`Stopped. Some values may have been ${done}.`));
-    toast(reportOf(result, done));
+    toast(reportOf(result, done, patch));
     onClose();
   };
   return (
@@ -100,10 +115,10 @@ function Confirmation({ results, onClose }: Props) {
         {preview && <Preview {...preview} />}
         {patch && (
           <Field
-            label="Fields to set"
-            rows={3}
-            placeholder='{"in_stock": false}'
-            hint={isWrong ? patch : "Other fields stay as they are."}
+            label="Fields to set, or a JSON Patch"
+            rows={4}
+            placeholder={EXAMPLES}
+            hint={hintFor(patch)}
             value={typed}
             onInput={setTyped}
           />

@@ -8,6 +8,7 @@ export type Fields = ReadonlyMap<string, FieldKind>;
 /** Of one search. */
 export const FACETS_MAX = 16;
 const CANDIDATES: Record<string, number> = { choice: 11, number: 5 };
+const CATEGORY_SIZE_MIN = 4;
 const LISTS_BEFORE_RANGES = 2;
 const SHOWN: Record<string, number> = { choice: 5, number: 3 };
 
@@ -18,6 +19,19 @@ export const isCoordinate = (field: string): boolean => /(?:^|[\W_])(?:lat|lng|l
 
 export const isIdentifier = (field: string): boolean =>
   /(?:^|[\W_])(?:id|ID|Id|index|rank|no)$|[a-z](?:Id|ID)$|^column_\d+$/.test(field);
+
+const TIME_NAME =
+  /(?:^|[\W_])(?:at|on|ts|since|until)$|time|date|epoch|creat|modif|publish|expir|(?:^|[\W_])(?:start|end|due|seen)/;
+
+/** Nothing but its name tells a Unix time from an amount of money. Its size is that of the years 1979 to 2128. */
+export function isUnixTime(field: string, value: number): boolean {
+  const isRecent = [1, 1e3, 1e6, 1e9].some((perSecond) => value >= 3e8 * perSecond && value < 5e9 * perSecond);
+  return isRecent && TIME_NAME.test(field.replace(/(?<=[a-z])(?=[A-Z])/g, "_").toLowerCase());
+}
+
+/** Whether these values, which are all that a field of numbers has, repeat as often as the names of categories do. */
+export const isCategory = (values: FacetValue[]): boolean =>
+  values.length > 1 && values.reduce((sum, { count }) => sum + count, 0) >= CATEGORY_SIZE_MIN * values.length;
 
 /** Whether a text is that of a link or a picture. */
 export const isAddress = (text: string): boolean =>
@@ -75,7 +89,7 @@ function divisionOf(values: FacetValue[], total: number): number {
   return covered < 0.05 ? 0 : entropy * Math.sqrt(covered);
 }
 
-/** The best first. Ranges take little room, and come before the later lists. */
+/** The best first. Histograms take little room, and come before the later lists. The first is that of a time. */
 export function chosenAmong(
   candidates: string[],
   fields: Fields,
@@ -89,5 +103,6 @@ export function chosenAmong(
       : divisionOf(counts.get(field) ?? [], total);
   });
   const lists = chosen.filter((field) => fields.get(field) === "choice");
-  return [...lists.slice(0, LISTS_BEFORE_RANGES), ...chosen.slice(lists.length), ...lists.slice(LISTS_BEFORE_RANGES)];
+  const ranges = [...fieldsOfKind(fields, "time").slice(0, 1), ...chosen.slice(lists.length)];
+  return [...lists.slice(0, LISTS_BEFORE_RANGES), ...ranges, ...lists.slice(LISTS_BEFORE_RANGES)];
 }

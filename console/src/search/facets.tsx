@@ -1,10 +1,14 @@
 // Narrowing by the fields that the hits have.
 
-import { atLeast } from "../lib/format";
+import { atLeast, number } from "../lib/format";
 import type { FacetValue } from "../node/documents";
+import { useLoad } from "../node/hooks";
 import { Button, Check, Select } from "../ui/controls";
 import { FACETS_MAX } from "./facet_choice";
-import { type Query, type Results, VALUES_SHOWN } from "./query";
+import { histogramsOf } from "./histogram/load";
+import type { Query, Results } from "./query";
+import { RangeFacet } from "./range_facet";
+import type { Range } from "./ranges";
 
 interface Props {
   query: Query;
@@ -12,8 +16,8 @@ interface Props {
   change: (changes: Partial<Query>) => void;
 }
 
-/** Longer numbers do not fit side by side. */
-const SHORT_NUMBER = 6;
+/** Histograms take several searches, so they are not counted for each key that is pressed. */
+const HISTOGRAMS_PAUSE_MS = 100;
 /** A node takes 256 bytes. */
 const SOUGHT_MAX = 64;
 
@@ -22,11 +26,13 @@ const textOf = ({ value }: FacetValue) => (value.startsWith('"') ? (JSON.parse(v
 function Choice({ field, query, results, change }: Props & { field: string }) {
   const ticked = query.ticked.get(field) ?? [];
   const found = results.choices.get(field) ?? [];
-  const counted = found.slice(0, VALUES_SHOWN);
+  const all = results.valueCounts.get(field);
+  const inOrder = results.fields.get(field) === "number" && found.every(({ value }) => Number.isFinite(Number(value)));
+  const counted = inOrder ? found.toSorted((a, b) => Number(a.value) - Number(b.value)) : found;
   const sought = query.sought.get(field) ?? "";
   // The results lag behind what is typed, and the box must not vanish in between.
   const seeking = Boolean(sought || results.query.sought.get(field));
-  const partial = seeking || found.length > counted.length;
+  const partial = seeking || all !== undefined;
   const absent = ticked.filter((one) => !counted.some(({ filter }) => filter === one.filter));
   const tick = (value: FacetValue, on: boolean) => {
     const others = ticked.filter((one) => one.filter !== value.filter);
@@ -62,32 +68,11 @@ function Choice({ field, query, results, change }: Props & { field: string }) {
           {(one.count > 0 || !partial) && <span class="count">{atLeast(one.count, results.counts_cut)}</span>}
         </Check>
       ))}
-    </fieldset>
-  );
-}
-
-function Range({ field, query, results, change }: Props & { field: string }) {
-  const range = query.ranges.get(field) ?? { min: "", max: "" };
-  const known = results.facet_stats?.[field];
-  const long = known && Math.max(known.min.length, known.max.length) > SHORT_NUMBER;
-  const bound = (end: "min" | "max", label: string) => (
-    <input
-      type="number"
-      step="any"
-      aria-label={`${field} ${label}`}
-      placeholder={known?.[end] ?? label}
-      value={range[end]}
-      onInput={(event) =>
-        change({ ranges: new Map(query.ranges).set(field, { ...range, [end]: event.currentTarget.value }) })
-      }
-    />
-  );
-  return (
-    <fieldset>
-      <legend>{field}</legend>
-      <div class={long ? "row long" : "row nowrap"}>
-        {bound("min", "from")} {!long && "–"} {bound("max", "to")}
-      </div>
+      {all !== undefined && (
+        <small>
+          {number(counted.length)} of {atLeast(all, results.counts_cut)} values
+        </small>
+      )}
     </fieldset>
   );
 }
@@ -100,7 +85,10 @@ export function Facets(props: Props) {
   const { query, results, change } = props;
   const { fields, shown } = results;
   const chosen = query.facets ?? shown;
-  const others = [...fields].flatMap(([field, kind]) => (kind === "time" || shown.includes(field) ? [] : field));
+  const others = [...fields.keys()].filter((field) => !shown.includes(field));
+  const histograms = useLoad((signal) => histogramsOf(results, signal), [results], HISTOGRAMS_PAUSE_MS);
+  const setRange = (field: string, range: Range | undefined) =>
+    change({ ranges: range ? new Map(query.ranges).set(field, range) : without(query.ranges, field) });
   const remove = (field: string) =>
     change({
       facets: chosen.filter((one) => one !== field),
@@ -120,7 +108,17 @@ export function Facets(props: Props) {
       )}
       {shown.map((field) => (
         <div key={field} class="facet">
-          {fields.get(field) === "number" ? <Range field={field} {...props} /> : <Choice field={field} {...props} />}
+          {results.listed.has(field) ? (
+            <Choice field={field} {...props} />
+          ) : (
+            <RangeFacet
+              field={field}
+              results={results}
+              histograms={histograms}
+              range={query.ranges.get(field)}
+              onChange={(range) => setRange(field, range)}
+            />
+          )}
           <Button look="quiet" icon="close" label={`Remove the facet ${field}`} onClick={() => remove(field)} />
         </div>
       ))}

@@ -17,10 +17,11 @@ import { ByFilterDialog } from "./by_filter";
 import { fieldsOfKind } from "./facet_choice";
 import { Facets } from "./facets";
 import { useHistory } from "./history";
+import { fieldName, sortName } from "./names";
 import { NOWHERE, placeOf } from "./place";
 import { PlaceFields } from "./place_fields";
 import type { Mode, Query, Results } from "./query";
-import { BY_DISTANCE, fieldName, isNarrowed, runQuery, sortName, sortOf } from "./query";
+import { BY_DISTANCE, isNarrowed, runQuery, sortOf } from "./query";
 import { ExportHits, Hits, Remarks, totalOf } from "./results";
 
 const TYPING_PAUSE_MS = 100;

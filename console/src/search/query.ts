@@ -8,8 +8,10 @@ import { cellsOf, cellText } from "../lib/cells";
 import { partsOf } from "../lib/lists";
 import { kindOf } from "../lib/value";
 import type { FieldKind, Fields } from "./facet_choice";
-import { candidatesOf, chosenAmong, FACETS_MAX, isAddress, tellingOf } from "./facet_choice";
+import { candidatesOf, chosenAmong, FACETS_MAX, isAddress, isCategory, isUnixTime, tellingOf } from "./facet_choice";
+import { fieldName, namesIn, sortName } from "./names";
 import { type Place, placeOf } from "./place";
+import { isTime, type Range, rangeFilter } from "./ranges";
 
 export type Mode = "hybrid" | "text" | "semantic";
 
@@ -37,7 +39,7 @@ export interface Query {
   page: number;
   /** By field: the ticked values. */
   ticked: ReadonlyMap<string, FacetValue[]>;
-  ranges: ReadonlyMap<string, { min: string; max: string }>;
+  ranges: ReadonlyMap<string, Range>;
   /** By field: what is looked for among its values. */
   sought: ReadonlyMap<string, string>;
 }
@@ -50,27 +52,22 @@ export interface Results extends Found {
   fields: Fields;
   /** The fields that are shown as facets. */
   shown: string[];
+  /** Those of them that are lists of values. The others are histograms. */
+  listed: ReadonlySet<string>;
   /** Those that the hits prefer to show. */
   telling: string[];
   choices: ReadonlyMap<string, FacetValue[]>;
+  /** By field: how many values it has, if `choices` lacks some. */
+  valueCounts: ReadonlyMap<string, number>;
 }
 
 export const PAGE = 20;
 export const REACHABLE_HITS = 10_000;
 export const GROUP_SIZE = 3;
-const EXPORT_PAGE = 500;
-export const VALUES_SHOWN = 10;
+const VALUES_SHOWN = 10;
 export const BY_DISTANCE = "@distance";
 const CHOICE_LENGTH_MAX = 60;
 const NAME_LENGTH_MAX = 64;
-
-export const fieldName = (field: string): string =>
-  /^[\p{L}_][\p{L}\p{N}_.]*$/u.test(field) && !/^(?:has|and|or|not)$/i.test(field)
-    ? field
-    : `"${field.replace(/["\\]/g, "\\$&")}"`;
-
-/** As a key of an order. */
-export const sortName = (field: string): string => (/[,:"]|^[-\s]|\s$/.test(field) ? fieldName(field) : field);
 
 /** Its strings, numbers and booleans, by the names that filters use. */
 function* leaves(value: unknown, path = "", depth = 0): Generator<[string, unknown]> {
@@ -92,8 +89,8 @@ export function groupName({ value, media_type }: Hit, field: string): string {
   return all.length > 0 ? String(all.reduce((a, b) => (b < a ? b : a))) : `No ${field}`;
 }
 
-function kindOfField(value: unknown): FieldKind | null {
-  if (typeof value === "number") return "number";
+function kindOfField(field: string, value: unknown): FieldKind | null {
+  if (typeof value === "number") return isUnixTime(field, value) ? "time" : "number";
   if (typeof value !== "string") return "choice";
   if (/^\d{4}-\d\d-\d\d/.test(value)) return "time";
   return value.length <= CHOICE_LENGTH_MAX && !isAddress(value) ? "choice" : null;
@@ -118,8 +115,8 @@ function samplesOf(hits: Hit[], geo: string[]): Map<string, unknown[]> {
 function fieldsOf(samples: Map<string, unknown[]>, known: Fields): Fields {
   const fields = new Map(known);
   for (const [field, values] of samples) {
-    const kinds = values.map(kindOfField);
-    const usual = (["number", "time", "choice"] as const).find(
+    const kinds = values.map((value) => kindOfField(field, value));
+    const usual = (["time", "number", "choice"] as const).find(
       (kind) => 2 * kinds.filter((one) => one === kind).length >= kinds.length,
     );
     if (usual && !fields.has(field)) fields.set(field, usual);
@@ -127,19 +124,15 @@ function fieldsOf(samples: Map<string, unknown[]>, known: Fields): Fields {
   return fields;
 }
 
-/** In the syntax of JSON. A whole number keeps its digits. */
-const numberIn = (typed: string) => String(/^-?\d+$/.test(typed) ? BigInt(typed) : Number(typed));
-
+/** `except`: the field whose ticks and range are left out. */
 function filterOf({ filter, ticked, ranges }: Query, except?: string): string | undefined {
   const parts = filter.trim() ? [filter.trim()] : [];
   for (const [field, values] of ticked) {
     if (field !== except && values.length > 0) parts.push(values.map((one) => one.filter).join(" OR "));
   }
-  for (const [field, { min, max }] of ranges) {
-    // One element of an array has to meet both bounds.
-    if (min && max) parts.push(`${numberIn(min)}<=${fieldName(field)}<=${numberIn(max)}`);
-    else if (min) parts.push(`${fieldName(field)}>=${numberIn(min)}`);
-    else if (max) parts.push(`${fieldName(field)}<=${numberIn(max)}`);
+  for (const [field, range] of ranges) {
+    const part = rangeFilter(fieldName(field), range);
+    if (field !== except && part) parts.push(part);
   }
   return parts.length > 1 ? parts.map((part) => `(${part})`).join(" ") : parts[0];
 }
@@ -158,9 +151,9 @@ const boostsOf = ({ boost, place }: Query) =>
 /** Those that the user has named to order or narrow the hits. */
 export function fieldsInUse({ fields, query, search }: Results): string[] {
   const typed = [search.sort, query.filter, query.boost].join(" ");
-  const names = new Set(typed.match(/"(?:\\.|[^"\\])*"|[\p{L}\p{N}_.]+/gu));
+  const names = namesIn(typed);
   return [...fields.keys()].filter(
-    (field) => names.has(fieldName(field)) || typed.startsWith(`${field}:`) || query.ranges.has(field),
+    (field) => names.has(field) || typed.startsWith(`${field}:`) || query.ranges.has(field),
   );
 }
 
@@ -226,19 +219,37 @@ async function filled(first: Found, search: actions.Search, find: (search: actio
   return { ...first, hits: hits.slice(0, PAGE) };
 }
 
-/** How many hits, or groups, a search can return. */
+/** How many hits, or groups, an offset reaches. So does the cursor of a search that is not resumable. */
 export const reachable = ({ group_size = 1 }: actions.Search) => Math.floor(REACHABLE_HITS / group_size);
 
-/** All that a cursor reaches, as it was at the first page. */
-export async function* hitsOf(search: actions.Search, signal: AbortSignal): AsyncGenerator<Hit[]> {
-  const first = { ...search, offset: undefined, explain: undefined, highlights: false, paged: true };
-  let found = await ask<Found>(actions.search(first), { signal });
-  for (let left = reachable(search); ; ) {
-    yield found.hits.flatMap(withGroup);
-    left -= found.hits.length;
-    if (!found.cursor || left === 0) return;
-    found = await ask<Found>(actions.nextHits(found.cursor, EXPORT_PAGE), { signal });
-  }
+/** The search that counts facets for another one. `except`: the field whose ticks and range do not narrow it. */
+export function countingSearch(
+  search: actions.Search,
+  query: Query,
+  facets: actions.Facet[],
+  except?: string,
+): actions.Search {
+  // The limit stays that of the hits, because it decides whether partial matches count.
+  const unneeded = { offset: undefined, explain: undefined, group_size: undefined, values: false, highlights: false };
+  return { ...search, ...unneeded, filter: filterOf(query, except), facets };
+}
+
+/** The fields that narrow a search as facets, each with the kind that this suggests. */
+function narrowingOf({ ticked, sought, ranges }: Query): Map<string, FieldKind> {
+  const kinds = new Map<string, FieldKind>();
+  for (const [field, values] of ticked) if (values.length > 0) kinds.set(field, "choice");
+  for (const [field, typed] of sought) if (typed) kinds.set(field, "choice");
+  for (const [field, { min, max }] of ranges) kinds.set(field, isTime(min || max) ? "time" : "number");
+  return kinds;
+}
+
+/** `before`: the results of the same question with other ticks and ranges, whose facets should keep their form. */
+function isListed(field: string, now: Omit<Results, "listed">, before: Results | undefined): boolean {
+  const { query, fields, choices, valueCounts } = now;
+  if (query.ranges.has(field)) return false;
+  if (fields.get(field) === "choice" || query.ticked.get(field)?.length || query.sought.get(field)) return true;
+  if (fields.get(field) === "time" || valueCounts.has(field)) return false;
+  return before?.shown.includes(field) ? before.listed.has(field) : isCategory(choices.get(field) ?? []);
 }
 
 /**
@@ -266,13 +277,7 @@ export async function runQuery(
   const found = await filled(first, search, find);
 
   const samples = samplesOf(found.hits.flatMap(withGroup), geo);
-  const narrowing = [
-    ...[...query.ticked].flatMap(([field, values]): [string, FieldKind][] =>
-      values.length > 0 ? [[field, "choice"]] : [],
-    ),
-    ...[...query.sought].flatMap(([field, typed]): [string, FieldKind][] => (typed ? [[field, "choice"]] : [])),
-    ...[...query.ranges].map(([field]): [string, FieldKind] => [field, "number"]),
-  ];
+  const narrowing = narrowingOf(query);
   // Facets must not move while they are used, so only other words or another filter choose them again.
   const sameQuestion = (["q", "like", "filter"] as const).every((part) => last?.query[part] === query[part]);
   const stays = sameData && sameQuestion && last.shown.length > 0;
@@ -281,47 +286,41 @@ export async function runQuery(
   const kept = [...(sameData ? last.fields : [])].filter(
     ([field]) => settled?.includes(field) || query.sort.startsWith(`${sortName(field)}:`),
   );
-  const all = new Map(fieldsOf(samples, new Map([...kept, ...narrowing])));
-  for (const field of settled ?? []) if (!all.has(field)) all.set(field, "choice");
+  const ranged = [...narrowing].filter(([field]) => query.ranges.has(field));
+  const all = new Map(fieldsOf(samples, new Map([...kept, ...ranged])));
+  for (const field of [...narrowing.keys(), ...(settled ?? [])]) if (!all.has(field)) all.set(field, "choice");
   const withNarrowing = (some: string[]) => {
-    const others = narrowing.map(([field]) => field).filter((field) => !some.includes(field));
+    const others = [...narrowing.keys()].filter((field) => !some.includes(field));
     return [...new Set([...some.slice(0, Math.max(0, FACETS_MAX - others.length)), ...others])].slice(0, FACETS_MAX);
   };
   const facets = withNarrowing(settled ?? candidatesOf(all, samples));
-  // One more than is shown tells whether there are more.
   const facet = (field: string) => ({
     field,
-    limit: VALUES_SHOWN + 1,
+    limit: VALUES_SHOWN,
     query: query.sought.get(field)?.trim() || undefined,
   });
-  // The limit stays that of the hits, because it decides whether partial matches count.
   const count = (facets: string[], except?: string) =>
-    find({
-      ...search,
-      filter: filterOf(query, except),
-      facets: facets.map(facet),
-      offset: undefined,
-      explain: undefined,
-      group_size: undefined,
-      values: false,
-      highlights: false,
-    }).catch((error: unknown) => {
+    find(countingSearch(search, query, facets.map(facet), except)).catch((error: unknown) => {
       // The user has not chosen these fields, so the hits stay if one cannot be counted.
       if (!(error instanceof Failure && error.problem === "bad-search")) throw error;
       return { ...found, warnings: [error.message] };
     });
   // The values of one field are alternatives, so they are counted without that field's own filter.
   const ticked = facets.filter((field) => query.ticked.get(field)?.length);
+  const counted = facets.filter((field) => all.get(field) !== "time");
   const [counts, ...alternatives] = await Promise.all([
-    facets.length > 0 ? count(facets) : found,
+    counted.length > 0 ? count(counted) : found,
     ...ticked.map((field) => count([field], field)),
   ]);
   const choices = new Map([counts, ...alternatives].flatMap((one) => Object.entries(one.facets ?? {})));
+  const valueCounts = new Map([counts, ...alternatives].flatMap((one) => Object.entries(one.facets_cut ?? {})));
   const order = [...(last?.fields.keys() ?? []), ...all.keys()];
   const fields = new Map([...all].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)));
   const shown = settled ? facets : withNarrowing(chosenAmong(facets, all, choices, found.total));
   const warnings = [...new Set([found, counts].flatMap((one) => one.warnings ?? []))];
   const { facet_stats } = counts;
   const telling = tellingOf(shown, fields, samples);
-  return { ...found, facet_stats, warnings, query, search, wordsOnly, fields, shown, telling, choices };
+  const ofFacets = { facet_stats, fields, shown, telling, choices, valueCounts };
+  const now = { ...found, ...ofFacets, warnings, query, search, wordsOnly };
+  return { ...now, listed: new Set(shown.filter((field) => isListed(field, now, stays ? last : undefined))) };
 }

@@ -11,9 +11,10 @@ import { useSession } from "../node/session";
 import { Button } from "../ui/controls";
 import { Copyable } from "../ui/copy";
 import { Empty, Notice } from "../ui/feedback";
+import { endsEarly, hitsOf } from "./all_hits";
 import { GroupView, HitTable, HitView } from "./hit";
 import type { Query, Results } from "./query";
-import { GROUP_SIZE, hitsOf, isNarrowed, keysWithVector, PAGE, reachable } from "./query";
+import { GROUP_SIZE, isNarrowed, keysWithVector, PAGE, reachable } from "./query";
 
 /** Vectors are large, so they are not read while somebody types. */
 const VECTORS_PAUSE_MS = 300;
@@ -79,14 +80,22 @@ export function totalOf({ total, counts_cut, search }: Results): string {
   return counted(total, noun, `${noun}s`, counts_cut);
 }
 
+/** Says why a search that is not resumable ends early, and how to get all results. */
+function remedyFor({ distinct, like, mode }: Results["search"]): string {
+  if (like) return "The export of similar values ends there.";
+  if (distinct) return "The export of groups ends there. To export all results, set Group to None.";
+  return mode === "text"
+    ? "The export of the best matches ends there. To export all results, sort them by a field."
+    : "The export of a search by meaning ends there. To export all results, search by words and sort by a field.";
+}
+
 export function ExportHits({ results }: { results: Results }) {
-  const { search, total, counts_cut } = results;
+  const { search, total } = results;
   const [open, setOpen] = useState(false);
   const all = totalOf(results) + (search.distinct ? `, with up to ${GROUP_SIZE} hits of each` : "");
-  const what =
-    total > reachable(search) || counts_cut
-      ? `The first ${number(Math.min(total, reachable(search)))} of ${all}. The page Keys exports a whole prefix.`
-      : `${all}.`;
+  const what = endsEarly(results)
+    ? `Only the first ${number(Math.min(total, reachable(search)))} of ${all}. ${remedyFor(search)}`
+    : `${total > 1 ? "All " : ""}${all}.`;
   return (
     <>
       <Button look="quiet" onClick={() => setOpen(true)}>
@@ -96,6 +105,7 @@ export function ExportHits({ results }: { results: Results }) {
         <ExportDialog
           name={search.collection ?? "results"}
           what={what}
+          ifTooLarge="Export it in parts, or read the hits with the Python or JavaScript client."
           pages={(signal) => hitsOf(search, signal)}
           onClose={() => setOpen(false)}
         />

@@ -7,11 +7,12 @@ import { number } from "../lib/format";
 import { kindOf } from "../lib/value";
 import * as actions from "../node/actions";
 import { ask, Failure, withClient } from "../node/send";
-import { hitsOf, reachable, type Results } from "./query";
+import { endsEarly, hitsOf } from "./all_hits";
+import { reachable, type Results } from "./query";
 
 export interface Outcome {
   changed: number;
-  /** Left alone, because they were written after the count. */
+  /** Left alone, because they were written after the count, or because a JSON Patch did not apply to them. */
   conflicts: number;
   warnings?: string[];
 }
@@ -53,10 +54,29 @@ async function passingFilter({ collection, prefix, filter = "" }: actions.Search
   } satisfies Selection;
 }
 
-async function hitsOfSearch({ search, total, counts_cut }: Results, signal: AbortSignal) {
-  const most = reachable(search);
-  if (total > most || counts_cut)
-    throw new Failure("refused", `At most ${number(most)} results can be changed. Narrow them, or use a filter alone.`);
+/** Other refusals have the same type, but name no operation of the patch. */
+const isMisfit = (error: unknown) =>
+  error instanceof Failure && error.problem === "not-possible" && /\boperation \d+ \(/.test(error.message);
+
+/** A JSON Patch that does not apply to one value refuses the whole transaction, so the others are tried in halves. */
+async function changeEach(seen: Seen[], patch: object | undefined, add: (keys: number) => void, stop: AbortSignal) {
+  stop.throwIfAborted();
+  try {
+    add(await changeUnchanged(seen, patch));
+  } catch (error) {
+    if (!isMisfit(error)) throw error;
+    if (seen.length === 1) return;
+    const half = Math.ceil(seen.length / 2);
+    for (const part of [seen.slice(0, half), seen.slice(half)]) await changeEach(part, patch, add, stop);
+  }
+}
+
+async function hitsOfSearch(results: Results, signal: AbortSignal) {
+  const { search } = results;
+  if (endsEarly(results)) {
+    const limit = `At most ${number(reachable(search))} results of this search can be changed.`;
+    throw new Failure("refused", `${limit} Narrow them, or use a filter alone.`);
+  }
   const seen: Seen[] = [];
   let skipped = 0;
   for await (const page of hitsOf(search, signal))
@@ -65,10 +85,8 @@ async function hitsOfSearch({ search, total, counts_cut }: Results, signal: Abor
       else skipped++;
   const change: Selection["change"] = async (patch, onProgress, stop) => {
     const work = async (add: (keys: number) => void) => {
-      for (let at = 0; at < seen.length; at += KEYS_AT_ONCE) {
-        stop.throwIfAborted();
-        add(await changeUnchanged(seen.slice(at, at + KEYS_AT_ONCE), patch));
-      }
+      for (let at = 0; at < seen.length; at += KEYS_AT_ONCE)
+        await changeEach(seen.slice(at, at + KEYS_AT_ONCE), patch, add, stop);
     };
     const changed = await inSteps(patch ? "patched" : "deleted", work, onProgress);
     return { changed, conflicts: seen.length - changed };

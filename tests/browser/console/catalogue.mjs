@@ -148,9 +148,9 @@ export async function patchAndDeleteByFilter(visit) {
   await button(page, "Patch or delete…").click();
   await sees(dialog(page), "This affects 4 values in the collection shop");
   await sees(dialog(page), "It begins with shop/1, shop/2, shop/3");
-  await field(page, "Fields to set").fill('{"n": 9007199254740993}');
+  await field(page, "Fields to set, or a JSON Patch").fill('{"n": 9007199254740993}');
   await sees(page, "would round");
-  await field(page, "Fields to set").fill('{"on_sale": true, "at": null, "added": null}');
+  await field(page, "Fields to set, or a JSON Patch").fill('{"on_sale": true, "at": null, "added": null}');
   await isAccessible(page);
   const isPatched = async (_, language) => {
     assert.deepEqual((await visit.get("shop/4")).json(), { name: "pan", brand: "Moss", on_sale: true }, language);
@@ -159,7 +159,7 @@ export async function patchAndDeleteByFilter(visit) {
   await runCopied(page, dialog(page), isPatched);
   await confirm(page, "Cancel"); // the values were written again since they were counted
   await button(page, "Patch or delete…").click();
-  await field(page, "Fields to set").fill('{"on_sale": true, "at": null, "added": null}');
+  await field(page, "Fields to set, or a JSON Patch").fill('{"on_sale": true, "at": null, "added": null}');
   await confirm(page, "Patch 4 values");
   await isPatched();
 

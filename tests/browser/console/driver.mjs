@@ -5,10 +5,12 @@
 import { createInterface } from "node:readline";
 import { launch } from "../chromium.mjs";
 import * as access from "./access.mjs";
+import * as allResults from "./all_results.mjs";
 import * as catalogue from "./catalogue.mjs";
 import * as cluster from "./cluster.mjs";
 import * as edges from "./edges.mjs";
 import * as files from "./files.mjs";
+import * as histograms from "./histograms.mjs";
 import * as keys from "./keys.mjs";
 import * as live from "./live.mjs";
 import * as meanwhile from "./meanwhile.mjs";
@@ -22,10 +24,12 @@ import { Visit } from "./visit.mjs";
 
 const scenarios = {
   ...access,
+  ...allResults,
   ...catalogue,
   ...cluster,
   ...edges,
   ...files,
+  ...histograms,
   ...keys,
   ...live,
   ...meanwhile,

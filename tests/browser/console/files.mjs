@@ -1,7 +1,6 @@
 // From a file to its search page and back to a file, and work on many keys. Each has an empty node.
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
 import {
   button,
   chooseFile,
@@ -9,6 +8,7 @@ import {
   dialog,
   drop,
   eventually,
+  exported,
   field,
   hasTexts,
   isAccessible,
@@ -40,13 +40,6 @@ function films() {
   return `Title,Gross,Worldwide,Budget,Sales,Year,Stock,Seen,Genre,Tags\n${rows.join("\n")}\n`;
 }
 
-async function exported(page, opener, format) {
-  await button(page, opener).click();
-  await radio(dialog(page), format).check();
-  const [download] = await Promise.all([page.waitForEvent("download"), confirm(page, "Export")]);
-  return readFile(await download.path(), "utf8");
-}
-
 export async function fileToFacets(visit) {
   const page = await visit.open("n1");
   await link(page, "Import a file, or the sample").click();
@@ -67,7 +60,7 @@ export async function fileToFacets(visit) {
   assert.deepEqual((await visit.get("old-films/2")).json().Tags, ["sea", "night"]);
 
   await eventually(async () =>
-    assert.deepEqual((await facets(page).allTextContents()).slice(0, 3), ["Genre", "Tags", "Year"]),
+    assert.deepEqual((await facets(page).allTextContents()).slice(0, 3), ["Genre", "Tags", "Seen"]),
   );
   for (const early of [field(page, "Filter"), page.getByRole("checkbox", { name: "Western" })])
     assert.ok((await early.boundingBox()).y < 800);
@@ -84,7 +77,7 @@ export async function fileToFacets(visit) {
   await page.reload();
   await page.getByRole("columnheader", { name: "Budget" }).waitFor();
   await sees(page, "36 results");
-  assert.deepEqual((await facets(page).allTextContents()).slice(0, 3), ["Title", "Genre", "Year"]);
+  assert.deepEqual((await facets(page).allTextContents()).slice(0, 3), ["Title", "Genre", "Seen"]);
   await isAccessible(page);
   assert.equal((await exported(page, "Export", "JSON Lines")).split("\n").length, 37);
 }

@@ -10,7 +10,7 @@ export async function changesTouchOnlyTheResults(visit) {
   for (const [n, name] of ["kettle", "pan", "pot"].entries()) await visit.put(`shop/${n}`, { name, price: 5 });
   const page = await visit.open("n1", "search?prefix=shop/&q=kettle&mode=text&filter=price<10");
   await button(page, "Patch or delete…").click();
-  await field(page, "Fields to set").fill('{"price": 4}');
+  await field(page, "Fields to set, or a JSON Patch").fill('{"price": 4}');
   await confirm(page, "Patch 1 value");
   assert.deepEqual([(await visit.get("shop/0")).json().price, (await visit.get("shop/1")).json().price], [4, 5]);
   await button(page, "Patch or delete…").click();

@@ -88,6 +88,7 @@ export async function largeFacets(visit) {
   const page = await visit.open("n1", "search");
   const names = group(page, "brand").locator(".name");
   await hasTexts(names, brands.slice(0, 10));
+  await sees(group(page, "brand"), "10 of 12 values");
   assert.equal(await field(page, "Find a value of even").count(), 0);
 
   await field(page, "Find a value of brand").pressSequentially("uber m");

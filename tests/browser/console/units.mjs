@@ -37,6 +37,14 @@ export async function listsAsText() {
   assert.equal(listAsText(['tag="a\\"b, c"^2', "größe"], "\n"), 'tag="a\\"b, c"^2\ngröße');
 }
 
+export async function namesInFilters() {
+  const { namesIn } = await load("search/names");
+  const filter = 'a.b>1 -comments.{author="}" "x y".{n=true} "q\\""=1} last';
+  const fields = ["a.b", "comments.author", "comments.x y.n", 'comments.q"', "last"];
+  const others = ["author", "n", "comments.last"];
+  assert.deepEqual([...fields, ...others].filter((name) => namesIn(filter).has(name)), fields);
+}
+
 export async function drafts() {
   const { converted, draftOf, valueOf } = await load("lib/value");
   for (const bytes of ['{"a":[1.50]}', '{ "a": 1 }\r\n', "[1,\r\n2,\n3\r]"]) {

@@ -1,6 +1,7 @@
 // What scenarios share: pages whose conduct is watched, requests beside them, and ways to wait.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import axe from "axe-core";
 
@@ -34,6 +35,14 @@ export const hasTexts = (locator, texts) =>
 export async function confirm(page, verb) {
   await button(dialog(page), verb).click();
   await page.getByRole("dialog").waitFor({ state: "detached" });
+}
+
+/** Returns the text of the file. */
+export async function exported(page, opener, format) {
+  await button(page, opener).click();
+  await radio(dialog(page), format).check();
+  const [download] = await Promise.all([page.waitForEvent("download"), confirm(page, "Export")]);
+  return readFile(await download.path(), "utf8");
 }
 
 export const chooseFile = (page, name, text) =>
@@ -117,6 +126,15 @@ export class Visit {
     const answer = await this.request("PUT", `/v1/kv?key=${encodeURIComponent(key)}${query}`, value, type);
     assert.ok(answer.status < 300, String(answer.bytes));
     return answer.json().revision;
+  }
+
+  /** Stores each of these objects under the prefix and its number. */
+  async putAll(prefix, values) {
+    const puts = values.map((value, at) => ({ put: { key: prefix + at, value } }));
+    while (puts.length > 0) {
+      const answer = await this.request("POST", "/v1/txn", { success: puts.splice(0, 1000) });
+      assert.ok(answer.status < 300, String(answer.bytes));
+    }
   }
 
   get(key) {

@@ -87,7 +87,7 @@ def test_the_python_client_supports_select_facets_highlights_and_multi_search(no
         assert [one.total for one in results] == [3, 0]
         assert client.search_many([]) == []
         with pytest.raises(troupe.BadSearch, match=r"searches\[0\]\.limit"):
-            client.search_many([{"q": "shoe", "limit": 0}])
+            client.search_many([{"q": "shoe", "limit": 1001}])
 
 
 def test_the_command_line_supports_select_facets_highlights_and_multi_search(node):

@@ -2,7 +2,7 @@
 # the seeds for them. Otherwise one program, fuzz_corpus, runs all targets over the kept inputs and the seeds.
 
 set(pure_targets apply cluster_file commands bootstrap log_files model_dir node_file raft_core search_query search_value
-    search_options saved_text snapshot_chunks snapshot_file start_line vector_files)
+    search_options saved_text snapshot_chunks snapshot_file start_line vector_files json_patches)
 set(repairing_targets log_files node_file snapshot_file vector_files)
 set(seed_sources seeds.cpp seeds_raft.cpp seeds_search.cpp seeds_storage.cpp seeds_text.cpp seeds_values.cpp)
 set(pure_libraries troupe::command troupe::config troupe::raft troupe::search troupe::storage)

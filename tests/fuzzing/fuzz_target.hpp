@@ -39,6 +39,7 @@ extern const target http_request;
 extern const target http_text;
 extern const target import_file;
 extern const target import_workbook;
+extern const target json_patches;
 extern const target log_files;
 extern const target mcp_request;
 extern const target model_dir;

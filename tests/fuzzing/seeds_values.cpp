@@ -164,6 +164,14 @@ void make_retrieval_seeds(const seed_sink& keep) {
     entries += entry_of(0, 1, c);
   }
   keep("apply", "level-29", entries);
+  entries += entry_of(0, 1, {{}, {}, raise_feature_level{levels::json_patch}});
+  for (int number = 0; const auto& c : samples::level_30_commands()) {
+    keep("commands", "level-30-" + std::to_string(number++), '\0' + std::string(encode_command(c).view()));
+    entries += entry_of(0, 1, c);
+  }
+  keep("apply", "level-30", entries);
+  keep("json_patches", "every-operation",
+       std::string{samples::some_json_patch}.append("\n").append(samples::some_patched_value));
   std::vector<request> searches;
   for (const auto& one : samples::retrievals())
     searches.push_back({1, 500, one});

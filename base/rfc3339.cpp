@@ -1,5 +1,6 @@
 #include "base/rfc3339.hpp"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 
@@ -14,7 +15,9 @@ public:
 
   bool at_end() const { return rest_.empty(); }
   bool take(std::string_view any_of) {
-    if (rest_.empty() || any_of.find(rest_.front()) == std::string_view::npos) return false;
+    // Unlike find(), this is no call of memchr.
+    if (rest_.empty() || std::ranges::none_of(any_of, [&](char c) { return c == rest_.front(); }))
+      return false;
     last_ = rest_.front();
     rest_.remove_prefix(1);
     return true;

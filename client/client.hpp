@@ -116,7 +116,7 @@ public:
 
   /// A successful result has the code ok. Other outcomes are failures: invalid (names the part of the search
   /// that is wrong, or the index that the node does not have), not_reached (the index has not reached the
-  /// revision), cursor_gone. A cursor is valid only on the node that returned it, so set
+  /// revision), cursor_gone. Only one node has the snapshot of a paged search, so set `snapshot` or
   /// client_options::prefer_leader to false when you read several pages.
   result<search_result> search(search_request what);
   /// Up to 32 searches without cursors, at one revision, which is as fresh as the most demanding of them

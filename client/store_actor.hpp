@@ -57,7 +57,7 @@ using store_actor = caf::typed_actor<
     caf::replies_to<renew_request>::with<query_result>, caf::replies_to<lease_query>::with<query_result>,
     // what spawn_watch() is made of (client/watching.hpp)
     caf::replies_to<watch_step>::with<watch_result>,
-    // The result has the code ok. A cursor is valid only on the node that returned it, so set
+    // The result has the code ok. Only one node has the snapshot of a paged search, so set `snapshot` or
     // client_options::prefer_leader to false to read several pages.
     caf::replies_to<search_request>::with<search_result>,
     // the status as reported by the node that this actor is connected to

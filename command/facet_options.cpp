@@ -70,7 +70,7 @@ result<bucket_size> read_bucket_size(std::string_view text) {
   if (const auto* unit = std::ranges::find(units, text); unit != units.end())
     return static_cast<time_unit>(unit - units.begin());
   if (text.starts_with('[') || text.contains(',')) return read_bucket_bounds(text);
-  if (const auto width = number_of_option(text); width && *width > 0) return width->nearest;
+  if (const auto width = number_of_option(text); width && *width > 0) return *width;
   return error{errc::invalid_argument, "by must be hour, day, week, month, quarter or year, a width above 0, "
                                        "or a list of bounds such as [10,20,50]"};
 }

@@ -14,7 +14,7 @@ namespace troupe {
 enum class time_unit : std::uint8_t { hour, day, week, month, quarter, year };
 
 /// What facet_request::by says: a unit of time, a width above 0, or ascending bounds.
-using bucket_size = std::variant<time_unit, double, std::vector<json_number>>;
+using bucket_size = std::variant<time_unit, json_number, std::vector<json_number>>;
 result<bucket_size> read_bucket_size(std::string_view text);
 
 /// What facet_request::sort says.

@@ -370,8 +370,10 @@ private:
       return done();
     }
     if (!capitals) return no_condition{};
-    return query_problem{"BETWEEN needs two numbers, times or quoted strings, as in price BETWEEN 1 AND 5.",
-                         out_.name().begin, in_.at()};
+    return query_problem{
+        "BETWEEN needs two numbers, times or quoted strings, as in price BETWEEN 1 AND 5, which is "
+        "price>=1 price<=5.",
+        out_.name().begin, in_.at()};
   }
 
   query_scanner in_;

@@ -193,6 +193,10 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
     return node;
   }
   if (ordered && is_relative_time(value)) return relative_time_leaf(std::move(node), value, now_ms);
+  // As a text, "now-7d" would come after all times.
+  const auto unquoted = lexeme{lexeme::type::word, value.text};
+  if (ordered && is_relative_time(unquoted) && (value.text.size() == 3 || duration_of(value.text.substr(4))))
+    return problem("Write " + value.text + " without double quotation marks.", value.begin, value.end);
   if (ordered && !node.quoted)
     return problem(op.text + " compares with a number, such as 20 or 1.5e3, with a time, such as 2024-06-01, "
                              "2024-06-01T12:00:00Z or now-7d, or with a string in quotation marks.",

@@ -144,7 +144,7 @@ private:
                      name.begin, name.end);
     const auto end = closing_brace(text_, name.end);
     if (!end)
-      return problem("This brace, or a quotation mark behind it, is never closed.", name.end - 1, name.end);
+      return problem("This brace, or a quotation mark after it, is never closed.", name.end - 1, name.end);
     at_ = name.end;
     add(type::open, name.begin, name.text);
     elements_.push_back({std::move(name), out_.size(), std::exchange(text_, text_.substr(0, *end))});

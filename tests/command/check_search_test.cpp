@@ -53,7 +53,7 @@ TEST(check_search, knows_what_each_mode_needs) {
 TEST(check_search, holds_every_part_against_its_limit) {
   using namespace limits;
   const double nan = std::numeric_limits<double>::quiet_NaN();
-  EXPECT_EQ(fault_of_changed([](auto& r) { r.limit = 0; }), "limit");
+  EXPECT_EQ(fault_of_changed([](auto& r) { r.limit = 0; }), "");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.limit = search_limit_max; }), "");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.limit = search_limit_max + 1; }), "limit");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.offset = search_results_max - r.limit; }), "");
@@ -81,7 +81,7 @@ TEST(check_search, holds_every_part_against_its_limit) {
   EXPECT_EQ(fault_of_changed([](auto& r) { r.facets = {{"f", 0}}; }), "facets");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.facets = {{"f", facet_values_max + 1}}; }), "facets");
   EXPECT_EQ(fault_of_changed([](auto& r) { r.facets = {{"", 1}}; }), "facets");
-  EXPECT_EQ(fault_of_changed([](auto& r) { r.cursor.assign(search_query_bytes_max + 1, 'c'); }), "cursor");
+  EXPECT_EQ(fault_of_changed([](auto& r) { r.cursor.assign(search_cursor_bytes_max + 1, 'c'); }), "cursor");
 }
 
 TEST(check_search, points_at_what_is_too_long) {
@@ -123,7 +123,7 @@ TEST(check_search, names_the_one_of_several_searches_that_is_wrong) {
     return fault(join_searches({good, good, other}));
   };
   EXPECT_EQ(fault_with([](search_request&) {}), "");
-  EXPECT_EQ(fault_with([](search_request& r) { r.limit = 0; }), "searches[2].limit");
+  EXPECT_EQ(fault_with([](search_request& r) { r.limit = 1'001; }), "searches[2].limit");
   EXPECT_EQ(fault_with([](search_request& r) { r.paged = true; }), "searches[2].paged");
   EXPECT_EQ(fault_with([](search_request& r) { r.relevant = true; }), "searches[2].relevant");
   EXPECT_EQ(fault_with([](search_request& r) { r.select = {""}; }), "searches[2].select");

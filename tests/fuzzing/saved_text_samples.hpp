@@ -3,6 +3,7 @@
 // What the fuzz target saved_text and its seed share.
 
 #include "search/engine/catalog_files.hpp"
+#include "search/engine/saved_text.hpp"
 #include "search/text/saved/saved_stream.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/support/fault_file.hpp"
@@ -25,7 +26,7 @@ void put_saved_text_samples(auto& index) {
 /// A file without collections, with these bytes behind the settings.
 inline void write_saved_text(fault_file_system& disk, std::string_view rest) {
   require_success(disk.make_folder("data"), "a folder can be made");
-  search::block_writer file{disk, saved_text_path, {"troupeTX", 1}};
+  search::block_writer file{disk, saved_text_path, search::saved_text_file};
   search::index_writer out{file, {}};
   out.value(std::array<char, 16 + 8 + 1>{});
   for (const auto& dependency : search::engine::make({}).value().text_dependencies())

@@ -41,7 +41,7 @@ def test_one_search_combines_distinct_sort_facets_and_select(node):
     assert [hit["value"] for hit in page["hits"]] == [{"price": 60.5}, {"price": 120}]
     assert page["total"] == 2
     assert [(one["value"], one["count"]) for one in page["facets"]["colour"]] == [("red", 2), ("blue", 1)]
-    assert page["facet_stats"] == {"price": {"min": 60.5, "max": 120}}
+    assert page["facet_stats"] == {"price": {"min": 60.5, "max": 120, "count": 3, "sum": 260.5, "avg": 260.5 / 3}}
 
 
 def test_later_pages_keep_the_selected_fields_and_can_highlight_as_html(node):
@@ -96,7 +96,7 @@ def test_the_command_line_supports_select_facets_highlights_and_multi_search(nod
     def search(*arguments, text=""):
         return cli.ok(*arguments, stdin=text.encode()).decode()
 
-    assert "range of price: 60.5 to 120\n" in search("shoe", "--facet", "price")
+    assert "range of price: 60.5 to 120, sum 260.5, avg 86.83333333333333\n" in search("shoe", "--facet", "price")
     page = json.loads(search("walki", "--as-you-type", "--distinct", "model", "--select", "price", "--json", "--html"))
     (hit,) = page["hits"]
     assert (hit["value"], hit["highlights"][0]["html"]) == ({"price": 120}, "<mark>walking</mark> shoe")

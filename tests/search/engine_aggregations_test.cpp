@@ -91,6 +91,7 @@ TEST(number_buckets, tell_large_integers_apart_and_survive_an_outlier) {
   EXPECT_THAT(entries_of(s, {.field = "v", .by = "2"}),
               ElementsAre("9007199254740992<=v<9007199254740994 1", "9007199254740994<=v<9007199254740996 2",
                           "1e+300<=v<1.0000000000000002e+300 1"));
+  EXPECT_EQ(entries_of(s, {.field = "v", .by = "9007199254740995"}).at(0), "0<=v<9007199254740995 2");
 }
 
 TEST(number_buckets, are_open_below_the_first_bound_and_from_the_last) {
@@ -116,7 +117,7 @@ TEST(time_buckets, neither_overlap_nor_leave_gaps_where_clocks_change_oddly) {
                                      {"America/St_Johns", 1'289'097'060},
                                      {"Australia/Lord_Howe", 1'712'415'600},
                                      {"Pacific/Apia", 1'325'239'200}}) {
-    texts values;
+    texts values{std::to_string(change - 1)};
     for (int step = -150; step < 150; ++step)
       values.push_back(std::to_string(change + 601 * step));
     const auto s = store_of(values);

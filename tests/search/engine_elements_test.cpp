@@ -77,7 +77,7 @@ TEST(element_conditions, take_words_and_the_other_spellings) {
   const auto s = with_records(tickets);
   for (const auto* filter :
        {"c.{by:=bo && hidden:true}", "c.{ by = 'bo' and hidden IS TRUE }", R"("c".{by=bo "hidden"=true})",
-        "c.{by IN [bo, cy] text:blue}", R"(c.{"blue fox" -by=ada})", "!c.{by=ada hidden=true} has:c",
+        "c.{by IN [bo, cy] text:blue}", R"(c.{"blue fox" -by=ada})", "!c.{by=ada hidden=true} has:c.by",
         R"(["c.{by=bo hidden=true}"])", "c.{text:blu* (by=cy OR by=bo)}"})
     EXPECT_THAT(passing(s, filter), ElementsAre(0)) << filter;
   EXPECT_THAT(passing(s, "c.{by=ada text:blue}"), IsEmpty());
@@ -231,7 +231,7 @@ TEST(ordered_strings, do_not_let_a_change_take_a_word_for_a_time_or_digits_for_a
   const auto s = with_records({R"({"at":"2024-06-01","size":"9"})"});
   EXPECT_THAT(s.answer(filtering(R"(at<"yesterday")")).warnings,
               ElementsAre(HasSubstr("the field has times")));
-  for (const auto* filter : {R"(at<"yesterday")", R"(at<"now-7d")", R"(size>"10")", R"(size>"")"})
+  for (const auto* filter : {R"(at<"yesterday")", R"(size>"10")", R"(size>"")"})
     EXPECT_THAT(search_in(s.index, changing(filter)).detail, HasSubstr("compares with a text")) << filter;
 }
 

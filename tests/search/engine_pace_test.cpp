@@ -1,6 +1,7 @@
 // Searches that are interrupted, and searches on many threads.
 
 #include "engine_support.hpp"
+#include "search/engine/saved_text.hpp"
 #include "search/text/saved/saved_stream.hpp"
 #include "tests/support/fault_file.hpp"
 
@@ -115,7 +116,7 @@ TEST_F(interrupted_search, sixteen_threads_find_the_same_while_the_index_is_save
       });
     fault_file_system disk;
     ASSERT_TRUE(disk.make_folder("data"));
-    block_writer file{disk, "data/text", {"troupeTX", 1}};
+    block_writer file{disk, "data/text", saved_text_file};
     index_writer out{file, {}};
     EXPECT_FALSE(engine_.text_dependencies().empty());
     engine_.write_text(out);

@@ -95,12 +95,14 @@ protected:
     std::set<std::string> groups;
     std::map<std::string, std::set<std::string>> groups_of_colour;
     std::set<int> prices;
+    int sum_of_prices = 0;
     for (const auto& [ranks, key] : matches) {
       const auto& p = products_.at(key);
       const auto group = r.distinct.empty() || !p.model ? key : std::to_string(*p.model);
       if (groups.insert(group).second) wanted.push_back(key);
       groups_of_colour[p.colour].insert(group);
       prices.insert(*p.price);
+      sum_of_prices += *p.price;
     }
     const auto found = answer_of(engine_, r);
     EXPECT_EQ(found.total, wanted.size());
@@ -110,9 +112,11 @@ protected:
     EXPECT_EQ(found.facets.at(0).values.size(), groups_of_colour.size());
     for (const auto& one : found.facets.at(0).values)
       EXPECT_EQ(one.count, groups_of_colour[one.value].size()) << one.value;
-    std::vector<facet_range> ranges;
-    if (!prices.empty()) ranges.push_back({"price", 1.0 * *prices.begin(), 1.0 * *prices.rbegin()});
-    EXPECT_EQ(found.facet_stats, ranges);
+    ASSERT_EQ(found.facet_stats.size(), prices.empty() ? 0U : 1U);
+    if (prices.empty()) return;
+    EXPECT_EQ(found.facet_stats[0].min, *prices.begin());
+    EXPECT_EQ(found.facet_stats[0].max, *prices.rbegin());
+    EXPECT_EQ(found.facet_stats[0].sum, std::to_string(sum_of_prices));
   }
 
   std::mt19937_64 dice_{test_seed()};
@@ -198,7 +202,8 @@ TEST_F(result_pages, a_facet_counts_thousands_of_different_values) {
               ElementsAre(facet_value{"3.5", 2, number}, facet_value{"19999.5", 2, number},
                           facet_value{"0.5", 1, number}));
   EXPECT_THAT(found.facet_stats,
-              ElementsAre(facet_range{"n", 0.5, 9007199254740992.0, "", "9007199254740993"}));
+              ElementsAre(facet_range{"n", 0.5, 9007199254740992.0, "", "9007199254740993", 20'003,
+                                      "9007199454760996", 9007199454760996.0 / 20'003}));
 }
 
 TEST_F(result_pages, ties_are_broken_by_the_configured_field) {
@@ -230,7 +235,8 @@ TEST_F(result_pages, a_hybrid_search_keeps_only_relevant_hits_if_it_counts_or_so
   EXPECT_EQ(answer_of(engine_, r).total, 5U);
   r.facets = {{"price", 10}};
   EXPECT_EQ(answer_of(engine_, r).total, 3U);
-  EXPECT_THAT(answer_of(engine_, r).facet_stats, ElementsAre(facet_range{"price", 20, 40}));
+  EXPECT_THAT(answer_of(engine_, r).facet_stats,
+              ElementsAre(facet_range{"price", 20, 40, "", "", 3, "90", 30}));
   r.relevant = false;
   EXPECT_EQ(answer_of(engine_, r).total, 5U);
   r.relevant.reset();

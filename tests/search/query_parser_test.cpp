@@ -207,7 +207,7 @@ TEST(parse_query, points_at_what_is_wrong) {
       {"price<", 5, 6, "needs a value"},
       {"price<=(1)", 5, 7, "needs a value"},
       {"price<cheap", 6, 11, "with a number"},
-      {"price<\"20\"", 6, 10, "with a number"},
+      {"price<\"now\"", 6, 11, "without double quotation marks"},
       {"price<1e999", 6, 11, "too large"},
       {"has:(a b)", 0, 4, "name of a field"},
       {"has:\"\"", 4, 6, "name has 1 to"},

@@ -5,6 +5,7 @@
 #include "search/engine/catalog_files.hpp"
 #include "search/engine/catalog_loader.hpp"
 #include "search/engine/catalog_search.hpp"
+#include "search/engine/saved_text.hpp"
 #include "search/engine/workspace.hpp"
 #include "tests/seed.hpp"
 #include "tests/support/fault_file.hpp"
@@ -336,7 +337,7 @@ void rewrite(fault_file_system& disk, const std::string& file,
   constexpr std::size_t last_block = 8;
   auto payload = file.substr(before_payload, file.size() - before_payload - last_block);
   change(payload);
-  block_writer out{disk, path, {"troupeTX", 1}};
+  block_writer out{disk, path, saved_text_file};
   out.bytes(payload.data(), payload.size());
   ASSERT_TRUE(out.finish());
 }

@@ -15,19 +15,19 @@ double size_of_cell(const bucket_size& size) {
   // The hours of all zones begin at a quarter of an hour. Longer units have 16 cells or more.
   constexpr std::array<double, 6> hours{0.25, 1, 8, 24, 72, 288};
   if (const auto* unit = std::get_if<time_unit>(&size)) return hours[static_cast<std::size_t>(*unit)] * 3.6e9;
-  if (const auto* width = std::get_if<double>(&size)) return *width;
+  if (const auto* width = std::get_if<json_number>(&size)) return width->nearest;
   const auto& bounds = std::get<std::vector<json_number>>(size);
   return bounds.size() == 1 ? 1 : bounds.back().nearest / 4'096 - bounds.front().nearest / 4'096;
 }
 
 /// The bounds are the decimal multiples of the width, so that 0.3 is in the bucket from 0.3 to 0.4.
-std::pair<json_number, json_number> multiples_around(json_number value, double width) {
+std::pair<json_number, json_number> multiples_around(json_number value, json_number width) {
   const auto step = scaled_integer::of(width);
   const auto multiple = [&](wide_integer times) {
     const auto text = scaled_integer{step.digits * times, step.exponent}.text();
     return parse_json_number(text).value_or(times < 0 ? -open_end : open_end);
   };
-  const auto guess = std::floor((static_cast<long double>(value.nearest) + value.beyond) / width);
+  const auto guess = std::floor((static_cast<long double>(value.nearest) + value.beyond) / width.nearest);
   if (std::abs(guess) * static_cast<long double>(step.digits) < 0x1p120L)
     for (const int slip : {0, 1, -1}) {
       const auto times = static_cast<wide_integer>(guess) + slip;
@@ -76,7 +76,7 @@ buckets::bucket_map::const_iterator buckets::find(json_number value) {
 
 buckets::bounds buckets::around(json_number value) const {
   if (const auto* unit = std::get_if<time_unit>(&size_)) return period_around(value.nearest, *unit, zone_);
-  if (const auto* width = std::get_if<double>(&size_)) return multiples_around(value, *width);
+  if (const auto* width = std::get_if<json_number>(&size_)) return multiples_around(value, *width);
   const auto& all = std::get<std::vector<json_number>>(size_);
   const auto next = std::ranges::upper_bound(all, value, std::less{});
   return {next == all.begin() ? -open_end : *std::prev(next), next == all.end() ? open_end : *next};

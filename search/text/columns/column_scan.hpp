@@ -9,7 +9,9 @@
 #include "search/text/slot_set.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <numeric>
 #include <span>
 #include <vector>
 
@@ -284,6 +286,36 @@ void each_among(const column_of<T>& column, const slot_table& table, pace pacing
     pacing.spend(work * bit_count(bits));
     each_bit(at, bits, [&](std::size_t i) { use(table.from_stored(column.slots[i]), column.values[i]); });
   });
+}
+
+inline constexpr std::size_t batch_facts = 2 * chunk_facts;
+
+/// Calls use(slots, values) for the facts of the slots `among`, in slot order, with up to batch_facts at a
+/// time. Short loops over them run faster than one that does all the work for a fact.
+template <class T, class Use>
+void each_batch_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
+                      Use use) {
+  std::array<slot_t, batch_facts> slots;
+  std::array<T, batch_facts> values;
+  std::size_t size = 0;
+  const auto flush = [&] {
+    const auto count = std::exchange(size, 0);
+    use(std::span<const slot_t>{slots}.first(count), std::span<const T>{values}.first(count));
+  };
+  each_chunk_among(column, table, pacing, among, [&](std::size_t at, std::uint64_t bits) {
+    if (bits == UINT64_MAX && column.is_run(at)) {
+      std::iota(&slots[size], &slots[size] + chunk_facts, table.from_stored(column.slots[at]));
+      std::ranges::copy(column.chunk(at), &values[size]);
+      size += chunk_facts;
+    } else {
+      each_bit(at, bits, [&](std::size_t i) {
+        slots[size] = table.from_stored(column.slots[i]);
+        values[size++] = column.values[i];
+      });
+    }
+    if (size >= chunk_facts) flush();
+  });
+  if (size > 0) flush();
 }
 
 } // namespace troupe::search

@@ -40,14 +40,15 @@ void count_times(std::size_t place, const inverted_index& index, const field_col
   };
   counts.add(place, c.numbers, key_of_unix_time);
   counts.add(place, c.large_numbers, key_of_unix_time);
-  counts.add(
-      place, c.keywords,
-      [&](term_id id) {
-        pacing.spend(50);
-        const auto time = parse_rfc3339(index.columns().keyword(id).view());
-        return time ? counted_key{found.of(static_cast<double>(*time))} : no_bucket;
-      },
-      [&](term_id id) { __builtin_prefetch(index.columns().keyword(id).view().data()); });
+  counts.add_batches(place, c.keywords, [&](std::span<const term_id> ids, std::span<counted_key> keys) {
+    pacing.spend(50 * ids.size());
+    const auto& keywords = index.columns().keywords();
+    keywords.prefetch_texts(ids);
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      const auto time = parse_rfc3339(keywords.text(ids[i]).view());
+      keys[i] = time ? counted_key{found.of(static_cast<double>(*time))} : no_bucket;
+    }
+  });
 }
 
 } // namespace

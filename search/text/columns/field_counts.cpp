@@ -10,11 +10,15 @@ namespace {
 
 number_summary summary_of_field(std::span<const counted_slots> all, pace pacing, std::string_view field) {
   number_summary numbers;
-  const auto add = [&](slot_t, auto v) { numbers.add(v); };
+  const auto add = [&](auto /*slots*/, auto values) {
+    pacing.spend(5 * values.size());
+    for (const auto v : values)
+      numbers.add(v);
+  };
   for (const auto& one : all)
     if (const auto c = one.index->columns().find(one.index->fields().find(field))) {
-      each_among(c->numbers, one.index->slots(), pacing, *one.among, 10, add);
-      each_among(c->large_numbers, one.index->slots(), pacing, *one.among, 30, add);
+      each_batch_among(c->numbers, one.index->slots(), pacing, *one.among, add);
+      each_batch_among(c->large_numbers, one.index->slots(), pacing, *one.among, add);
     }
   return numbers;
 }

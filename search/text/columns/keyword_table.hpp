@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -75,6 +76,15 @@ public:
     if (k.is_uuid()) [[unlikely]]
       return keyword_text{packed_uuid{uuids_[k.uuid_place()], k.is_upper_case()}};
     return keyword_text{{k.bytes.view().data() + k.begin, k.size}};
+  }
+  /// Brings the texts of these keywords into the cache. They are scattered in memory, and the misses of a
+  /// short loop overlap.
+  void prefetch_texts(std::span<const term_id> ids) const {
+    for (const auto id : ids)
+      __builtin_prefetch(&keywords_[id]);
+    for (const auto id : ids)
+      __builtin_prefetch(keywords_[id].bytes.view().data() +
+                         (keywords_[id].is_uuid() ? 0 : keywords_[id].begin));
   }
   /// Returns a number that is larger than every number in use.
   std::size_t limit() const { return keywords_.size(); }

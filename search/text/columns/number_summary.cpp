@@ -128,6 +128,14 @@ long double number_summary::approximate(facet_order::statistic which) const {
   return total / divisor;
 }
 
+double number_summary::average() const {
+  // One division rounds only once, if doubles hold both of its operands.
+  const auto dividend = static_cast<double>(sum_.digits);
+  const auto divisor = unit_ * static_cast<double>(count_);
+  if (rest_.empty() && std::abs(dividend) < 0x1p53 && divisor < 0x1p53) return dividend / divisor;
+  return static_cast<double>(approximate(facet_order::statistic::avg));
+}
+
 facet_range number_summary::shown_as(std::string field) const {
   if (count_ == 0) return {.field = std::move(field), .sum = "0"};
   return {.field = std::move(field),
@@ -137,7 +145,7 @@ facet_range number_summary::shown_as(std::string field) const {
           .exact_max = exact_digits(max_),
           .count = count_,
           .sum = sum_text(),
-          .average = static_cast<double>(approximate(facet_order::statistic::avg))};
+          .average = average()};
 }
 
 } // namespace troupe::search

@@ -35,8 +35,9 @@ public:
       return add(json_number{number}, times);
     count_ += times;
     sum_.digits += wide_integer{static_cast<std::int64_t>(units)} * times;
-    if (number <= min_.nearest || number >= max_.nearest) [[unlikely]]
-      widen(number, number);
+    // No whole number beyond a double's digits is rounded to this one.
+    if (number < min_.nearest) min_ = number;
+    if (number > max_.nearest) max_ = number;
   }
   void add(json_number number, std::uint32_t times = 1);
   void add(const number_summary& other);
@@ -50,6 +51,7 @@ private:
   void widen(json_number least, json_number most);
   void add_to_sum(scaled_integer number);
   std::string sum_text() const;
+  double average() const;
 
   /// Most fields have a few decimal places, and their numbers add up here as integers.
   scaled_integer sum_;

@@ -24,6 +24,27 @@ value_counts::value_counts(std::span<const counted_slots> all, pace pacing, bool
   further_pairs_.emplace(pacing);
 }
 
+void value_counts::count(std::size_t place, std::span<const slot_t> slots, std::span<const counted_key> keys,
+                         std::span<const term_id> keywords, bool repeats) {
+  pacing_.spend((further_pairs_ ? 100 : 20) * slots.size());
+  std::array<member, batch_facts> found;
+  std::size_t size = 0;
+  for (std::size_t i = 0; i < slots.size(); ++i) {
+    const member one{slots[i], values_.of(keys[i])};
+    if (one.entry == counts_.size()) [[unlikely]]
+      counts_.push_back({0, static_cast<std::uint32_t>(place), keywords[i]});
+    if (!repeats || std::exchange(last_, one) != one) found[size++] = one;
+  }
+  const auto added = std::span{found}.first(size);
+  if (further_pairs_)
+    for (const auto one : added)
+      count_once(place, one.slot, one.entry);
+  else
+    for (const auto one : added)
+      ++counts_[one.entry].count;
+  if (!members_.empty()) members_[place].append_range(added);
+}
+
 void value_counts::count_once(std::size_t place, slot_t s, std::uint32_t number) {
   const auto* groups = all_[place].groups;
   const auto owner = groups != nullptr
@@ -38,6 +59,7 @@ void value_counts::count_once(std::size_t place, slot_t s, std::uint32_t number)
 }
 
 void value_counts::end_column(std::size_t place) {
+  last_.slot = UINT32_MAX;
   if (members_.empty()) return;
   auto& all = members_[place];
   const auto added = all.begin() + static_cast<std::ptrdiff_t>(ordered_members_[place]);
@@ -66,7 +88,12 @@ void value_counts::summarise(std::size_t place, const column_of<T>& column,
     for (; next != members.end() && next->slot == s; ++next)
       if (const auto row = rows[next->entry]; row != no_row) out[row].add(numbers);
   };
-  if (!column.repeats) return each_among(column, table, pacing_, *all_[place].among, 15, add_to_entries);
+  const auto add_batch = [&](std::span<const slot_t> slots, std::span<const T> numbers) {
+    pacing_.spend(10 * slots.size());
+    for (std::size_t i = 0; i < slots.size(); ++i)
+      add_to_entries(slots[i], numbers[i]);
+  };
+  if (!column.repeats) return each_batch_among(column, table, pacing_, *all_[place].among, add_batch);
   // A document with many entries and many numbers must not take the time of their product.
   slot_t current = 0;
   number_summary own;

@@ -21,27 +21,34 @@ public:
   /// `keeps_members`.
   value_counts(std::span<const counted_slots> all, pace pacing, bool may_repeat, bool keeps_members);
 
-  /// Counts each fact of a column of the index at this place as the entry key_of(fact). It calls fetch(fact)
-  /// some time before that, so that cache misses overlap.
-  template <class T, class KeyOf, class Fetch = std::identity>
-  void add(std::size_t place, const column_of<T>& column, KeyOf key_of, Fetch fetch = {}) {
-    const auto& table = all_[place].index->slots();
-    each_chunk_among(column, table, pacing_, *all_[place].among, [&](std::size_t at, std::uint64_t bits) {
-      pacing_.spend((further_pairs_ ? 100 : 30) * bit_count(bits));
-      each_bit(at, bits, [&](std::size_t i) { static_cast<void>(fetch(column.values[i])); });
-      each_bit(at, bits, [&](std::size_t i) {
-        const auto v = column.values[i];
-        if (column.repeats && i > 0 && column.values[i - 1] == v && column.slots[i - 1] == column.slots[i])
-          return;
-        auto keyword = term_id{term_dictionary::none};
-        if constexpr (std::same_as<T, term_id>) keyword = v;
-        count(place, table.from_stored(column.slots[i]), number_of(key_of(v), place, keyword));
-      });
+  /// Counts each fact of a column of the index at this place as the entry key_of(fact).
+  template <class T, class KeyOf>
+  void add(std::size_t place, const column_of<T>& column, KeyOf key_of) {
+    add_batches(place, column, [&](std::span<const T> values, std::span<counted_key> keys) {
+      std::ranges::transform(values, keys.begin(), key_of);
     });
+  }
+  /// The same, where set_keys(facts, keys) gets many facts at once, so that its cache misses can overlap.
+  template <class T, class SetKeys>
+  void add_batches(std::size_t place, const column_of<T>& column, SetKeys set_keys) {
+    std::array<counted_key, batch_facts> keys;
+    std::array<term_id, batch_facts> no_keywords;
+    no_keywords.fill(term_dictionary::none);
+    each_batch_among(column, all_[place].index->slots(), pacing_, *all_[place].among,
+                     [&](std::span<const slot_t> slots, std::span<const T> values) {
+                       set_keys(values, std::span{keys}.first(values.size()));
+                       if constexpr (std::same_as<T, term_id>)
+                         count(place, slots, keys, values, column.repeats);
+                       else
+                         count(place, slots, keys, no_keywords, column.repeats);
+                     });
     end_column(place);
   }
   /// Counts one fact. The slots must ascend until the next end_column().
-  void add(std::size_t place, slot_t s, counted_key key) { count(place, s, number_of(key, place)); }
+  void add(std::size_t place, slot_t s, counted_key key) {
+    const term_id none = term_dictionary::none;
+    count(place, {&s, 1}, {&key, 1}, {&none, 1}, false);
+  }
   void end_column(std::size_t place);
 
   std::uint32_t size() const { return values_.size(); }
@@ -63,16 +70,9 @@ private:
     friend auto operator<=>(const member&, const member&) = default; // NOLINT(modernize-use-nullptr)
   };
 
-  std::uint32_t number_of(counted_key key, std::size_t place, term_id keyword = term_dictionary::none) {
-    const auto number = values_.of(key);
-    if (number == counts_.size()) counts_.push_back({0, static_cast<std::uint32_t>(place), keyword});
-    return number;
-  }
-  void count(std::size_t place, slot_t s, std::uint32_t number) {
-    if (!members_.empty()) members_[place].push_back({s, number});
-    if (further_pairs_) return count_once(place, s, number);
-    ++counts_[number].count;
-  }
+  /// Counts a fact for each of the slots. With `repeats`, a document may have a key several times in a row.
+  void count(std::size_t place, std::span<const slot_t> slots, std::span<const counted_key> keys,
+             std::span<const term_id> keywords, bool repeats);
   void count_once(std::size_t place, slot_t s, std::uint32_t number);
   template <class T>
   void summarise(std::size_t place, const column_of<T>& column, std::span<const std::uint32_t> rows,
@@ -89,6 +89,7 @@ private:
   std::optional<key_numbers> further_pairs_; ///< the same for other values; none if every fact counts
   /// For each index, in the order of their slots, and each once; empty if they are not kept.
   std::vector<std::vector<member>> members_;
+  member last_{UINT32_MAX, 0};               ///< that was counted in this column
   std::vector<std::size_t> ordered_members_; ///< how many each index had at the last end_column()
 };
 

@@ -5,6 +5,7 @@
 #include "search/text/matching/text_search.hpp"
 
 #include <algorithm>
+#include <deque>
 
 namespace troupe::search {
 
@@ -50,7 +51,8 @@ void add_named_fields(const query_node& n, std::vector<std::string_view>& out) {
     add_named_fields(child, out);
 }
 
-/// Tests the elements of documents, many at a time.
+/// Tests the elements of documents, many at a time. Without the members that do not matter, most elements
+/// are equal to earlier ones, and need no test.
 class element_test {
 public:
   element_test(const index_view& view, const query_node& condition, const text_request& ask)
@@ -58,15 +60,26 @@ public:
                                                                     .fields = ask.fields,
                                                                     .words = ask.words},
         has_words_(find_node(condition, matches_words) != nullptr), found_(view.index().slots().end()) {
-    source_.value_of = [this](doc_id d) -> const blob& { return waiting_[d].second; };
+    source_.value_of = [this](doc_id d) -> const blob& { return elements_[d]; };
     source_.ordered_facts_min = SIZE_MAX;
   }
 
-  /// `element` is a document that has nothing but one element of this slot.
-  void add(slot_t s, std::string_view element) {
-    waiting_.emplace_back(s, blob{element});
-    waiting_bytes_ += element.size();
-    if (waiting_.size() == waiting_max || waiting_bytes_ > waiting_bytes_max) test_waiting();
+  /// `element` is a document that has nothing but one element of this slot. Returns whether the slot is
+  /// known to match.
+  bool add(slot_t s, std::string_view element) {
+    auto known = numbers_.find(element);
+    if (known == numbers_.end()) {
+      const auto number = static_cast<doc_id>(elements_.size());
+      known = numbers_.emplace(elements_.emplace_back(element).view(), number).first;
+      bytes_ += 100 + element.size();
+    }
+    if (const auto number = known->second; number < verdicts_.size()) {
+      if (verdicts_[number]) found_.insert(s);
+      return verdicts_[number];
+    }
+    waiting_.emplace_back(s, known->second);
+    if (waiting_.size() == waiting_max || bytes_ > bytes_max) test_waiting();
+    return false;
   }
   slot_set finish() {
     test_waiting();
@@ -75,34 +88,42 @@ public:
 
 private:
   static constexpr std::size_t waiting_max = 1'024;
-  static constexpr std::size_t waiting_bytes_max = 1 << 20;
+  static constexpr std::size_t bytes_max = 4 << 20;
 
   void test_waiting() {
     if (waiting_.empty()) return;
     // It borrows the analyzer of this thread.
-    auto elements = text_index::make({}, {std::shared_ptr<void>{}, ask_.words}).value();
-    elements.inverted().set_source(source_);
-    for (doc_id d = 0; d < waiting_.size(); ++d) {
-      const document element{{}, waiting_[d].second.view(), media_type::json, {}};
+    auto index = text_index::make({}, {std::shared_ptr<void>{}, ask_.words}).value();
+    index.inverted().set_source(source_);
+    const auto first = static_cast<doc_id>(verdicts_.size());
+    for (auto d = first; d < elements_.size(); ++d) {
+      const document element{{}, elements_[d].view(), media_type::json, {}};
       view_.pacing().spend(1'000 + (has_words_ ? 50 : 10) * element.value.size());
       auto content = source_.content_of(element);
       if (!has_words_) content.texts.clear();
-      if (!content.facts.empty()) elements.put(d, content);
+      if (!content.facts.empty()) index.put(d, content);
     }
-    const index_view all{elements.inverted(), view_.pacing()};
-    find_all(all, {}, ask_).each([&](slot_t s) {
-      found_.insert(waiting_[all.index().slots().doc(s)].first);
-    });
-    waiting_.clear();
-    waiting_bytes_ = 0;
+    verdicts_.resize(elements_.size());
+    const index_view all{index.inverted(), view_.pacing()};
+    find_all(all, {}, ask_).each([&](slot_t s) { verdicts_[all.index().slots().doc(s)] = true; });
+    for (const auto& [s, number] : std::exchange(waiting_, {}))
+      if (verdicts_[number]) found_.insert(s);
+    if (bytes_ <= bytes_max) return;
+    numbers_.clear();
+    elements_.clear();
+    verdicts_.clear();
+    bytes_ = 0;
   }
 
   const index_view& view_;
   column_source source_; ///< of the index of elements
   text_request ask_;
   bool has_words_;
-  std::vector<std::pair<slot_t, blob>> waiting_;
-  std::size_t waiting_bytes_ = 0;
+  std::deque<blob> elements_; ///< the different ones, by their numbers
+  absl::flat_hash_map<std::string_view, doc_id> numbers_;
+  std::size_t bytes_ = 0;
+  std::vector<bool> verdicts_; ///< of those that were tested
+  std::vector<std::pair<slot_t, doc_id>> waiting_;
   slot_set found_;
 };
 
@@ -124,10 +145,11 @@ slot_set element_matches(const index_view& view, const query_node& element, cons
   std::vector<std::string_view> fields;
   if (needed && find_node(condition, matches_words) == nullptr) add_named_fields(condition, fields);
   element_test test{view, condition, ask};
+  element_reader reader{element.text, fields};
   candidates.each([&](slot_t s) {
     const auto value = value_of(index.slots().doc(s)).loaded();
     view.pacing().spend(200 + 3 * value.size());
-    each_element(value.view(), element.text, fields, [&](std::string_view one) { test.add(s, one); });
+    reader.any_element(value.view(), [&](std::string_view one) { return test.add(s, one); });
   });
   auto found = test.finish();
   if (ask.steps != nullptr && ask.steps->size() < plan_steps_max)

@@ -103,6 +103,9 @@ CORRECTED = {
          "bytes that hold a JSON object have fields"),
         ("search_options.test.mjs::gives InstantSearch as many hits as a facet has counted, with and without partial "
          "matches", "Partial matches are added below 10 complete ones"))},
+    **{("javascript-new-library", test): "`facet_stats` also has `count`, `sum` and `avg`" for test in (
+        "search.test.mjs::highlights matches at JavaScript string indices, and keeps 64-bit integers exact",
+        "search_options.test.mjs::returns exact facet statistics for 64-bit integers")},
     **{test: "The Python and JavaScript clients need nodes of 0.6.0 or later" for test in (
         *(("python-unit", f"test_vectors.py::test_{name}") for name in (
             "an_older_node_gets_vectors_as_lists_and_values_unchanged",

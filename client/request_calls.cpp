@@ -4,6 +4,7 @@
 #include "command/check_search.hpp"
 #include "command/json_patch_steps.hpp"
 #include "command/limits.hpp"
+#include "command/mistaken_patch.hpp"
 #include "command/several_searches.hpp"
 
 #include <algorithm>
@@ -126,6 +127,8 @@ result<call> call_of(patch_request r) {
       return failure{failure_kind::invalid, "the JSON Patch is invalid: " + steps.error().detail};
     t.success.emplace_back(json_patch_operation{std::move(r.key), std::move(r.patch), bytes_max});
   } else {
+    if (auto mistake = problem_of_merge_patch(r.patch.view()); !mistake.empty())
+      return failure{failure_kind::invalid, std::move(mistake)};
     t.success.emplace_back(merge_patch_operation{std::move(r.key), std::move(r.patch), bytes_max});
   }
   return call{.body = std::move(t)};

@@ -5,6 +5,7 @@
 #include "command/json_patch.hpp"
 #include "command/key_ranges.hpp"
 #include "command/limits.hpp"
+#include "command/mistaken_patch.hpp"
 #include "command/patch_work.hpp"
 
 namespace troupe {
@@ -121,7 +122,7 @@ std::string problem_of_filter_patch(std::string_view patch) {
   }
   json_cursor in{patch};
   in.blanks();
-  if (in.value().starts_with('{') && in.finish()) return {};
+  if (in.value().starts_with('{') && in.finish()) return problem_of_merge_patch(patch);
   return R"(the patch must be a JSON object, such as {"in_stock":false}, or an array of operations)";
 }
 

@@ -194,8 +194,6 @@ merged_json merge_json(std::string_view value, std::string_view patch_text, std:
   if (is_object != patch->text.empty() && !in.sees('n'))
     out.misfit = is_object ? "the value is an object and the patch is none, so it would replace all of it"
                            : "the patch is an object and the value is none, so it would replace all of it";
-  if (!out.misfit.empty() && patch->text.starts_with('['))
-    out.misfit += "; send a JSON Patch with Content-Type: application/json-patch+json, or as json_patch";
   const auto target = read_target(in, *patch, out.misfit);
   if (!in.finish()) return {outcome::not_json};
   out.has_same_strings = !target.may_lose_strings && !patch->may_add_strings();

@@ -3,6 +3,7 @@
 #include "base/ascii.hpp"
 #include "command/json_patch_steps.hpp"
 #include "command/limits.hpp"
+#include "command/mistaken_patch.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/ends.hpp"
 #include "formats/json/media_types.hpp"
@@ -170,6 +171,7 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
       return wrong(where, "the bytes in \"base64\" are not a JSON object. To change only a member of that "
                           "name, send the whole patch as base64");
   }
+  if (const auto mistake = problem_of_merge_patch(patch); !mistake.empty()) return wrong(where, mistake);
   return append_patch<merge_patch_operation>(*std::move(key), patch, (*found)[2], (*found)[3], where, into);
 }
 

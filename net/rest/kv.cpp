@@ -2,6 +2,7 @@
 
 #include "base/excess.hpp"
 #include "command/json_patch_steps.hpp"
+#include "command/mistaken_patch.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/media_types.hpp"
 #include "formats/json/text.hpp"
@@ -209,9 +210,12 @@ parsed<http_call> patch_key(route_request& request) {
   const auto patch = converted ? std::string_view{*converted} : without_byte_order_mark(http.body);
   if (auto valid = check_value(media_type::json, patch, request.options.json_depth_max); !valid)
     return std::move(valid).response();
-  if (has_steps)
+  if (has_steps) {
     if (const auto steps = read_json_patch(patch); !steps)
       return problem(problems::bad_body, steps.error().detail);
+  } else if (const auto mistake = problem_of_merge_patch(patch); !mistake.empty()) {
+    return problem(problems::bad_body, mistake);
+  }
 
   const auto bytes_max = static_cast<std::uint32_t>(request.options.bounds.value_bytes_max);
   auto change = has_steps ? operation{json_patch_operation{*key, blob{patch}, bytes_max}}

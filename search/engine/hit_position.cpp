@@ -4,7 +4,11 @@
 #include "command/check_search.hpp"
 #include "command/search_archive.hpp"
 
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
 #include <algorithm>
+#include <utility>
 
 namespace troupe::search {
 
@@ -36,6 +40,25 @@ std::uint32_t mark_of(const planned_order& order) {
   return crc32c(encode(order.keys) + alphabet);
 }
 
+/// The order of the children does not count, since it may depend on how frequent their words are.
+std::uint32_t mark_of(const query_node& n) {
+  std::uint32_t children = 0;
+  for (const auto& child : n.children)
+    children += mark_of(child);
+  return crc32c(
+      absl::StrCat(std::to_underlying(n.tag), " ", children, " ", n.text, " ", absl::StrJoin(n.terms, " ")));
+}
+
+/// Other values decide whether typed words are corrected, and whether partial matches count. If that changes,
+/// values that stay as they are may no longer match.
+std::uint32_t mark_of_words(std::span<const search_plan> plans) {
+  std::uint32_t sum = 0;
+  for (const auto& p : plans)
+    if (p.request.syntax == search_syntax::plain && !browses(p.request) && p.query.tree)
+      sum += mark_of(*p.query.tree);
+  return sum;
+}
+
 } // namespace
 
 std::optional<search_result> prepare_pages(const search_request& request, std::span<search_plan> plans) {
@@ -47,12 +70,13 @@ std::optional<search_result> prepare_pages(const search_request& request, std::s
     if (!have_same_keys) p.order.keys = p.order.asked;
     if (p.order.keys.empty()) p.order.keys.push_back({std::string{sort_by_score}, true});
   }
-  const auto mark = mark_of(plans.front().order);
+  const auto mark = mark_of(plans.front().order) + mark_of_words(plans);
   std::optional<hit_position> after;
   if (request.after) {
     auto read = decode<hit_position>(request.after->position, "position");
     if (!read || read->order_mark != mark || read->values.size() != plans.front().order.keys.size())
-      return failed_search(search_outcome::cursor_gone, "the order of the results has changed");
+      return failed_search(search_outcome::cursor_gone,
+                           "the order of the results has changed, or what their words stand for");
     after = *std::move(read);
   }
   for (auto& p : plans) {

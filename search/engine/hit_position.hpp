@@ -8,7 +8,7 @@ namespace troupe::search {
 
 /// Prepares the plans of a paged search that is_resumable(), and does nothing for others. All plans get the
 /// same sort keys, and the position of search_request::after. Returns a refusal if that position is of
-/// another order, as after a change of a collection's tie-break.
+/// another order, as after a change of a collection's tie-break, or of another reading of the typed words.
 std::optional<search_result> prepare_pages(const search_request& request, std::span<search_plan> plans);
 
 /// Returns search_hit::position. Precondition: planned_order::mark is set.

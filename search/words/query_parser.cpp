@@ -417,6 +417,14 @@ std::variant<query_node, query_problem> parse_token_filter(std::string_view text
         "It may only compare whole values, as in team=sales or team=\"inside sales\", and not "
         "look for words.",
         found->begin, found->end};
+  // A time that is written wrongly would be such a string, and might open all values.
+  const auto orders_strings = [](const query_node& n) {
+    using enum query_node::comparison;
+    return n.tag == query_node::type::keyword && n.op != equal && n.op != not_equal;
+  };
+  if (const auto* found = find_node(*tree, orders_strings))
+    return query_problem{"It may order only numbers and times, and this is neither.", found->begin,
+                         found->end};
   if (const auto* found = find_node(*tree, may_lack_its_value))
     return query_problem{"This comparison seems to have no value. Put its value into quotation marks.",
                          found->begin, found->end};

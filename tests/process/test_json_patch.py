@@ -70,8 +70,19 @@ def test_each_refusal_has_its_status_and_changes_nothing(cluster):
             ([APPEND, step("add", "/notes/-", 1)], 409, '"/notes" does not exist'),
             ([{"op": "copy", "from": "/tags", "path": "/tags/-"}] * 2, 413, "size limit")]:
         assert cause in patch(cluster, "t", steps, status)["detail"]
-    assert JSON_PATCH["Content-Type"] in manage(cluster, "PATCH /v1/kv/t", [APPEND], 409)["detail"]
     assert patch(cluster, "t", [APPEND], 200, {"If-Match": f'"{revision}"'})["revision"] == revision + 1
+
+
+def test_a_json_patch_or_one_of_its_operations_is_never_applied_as_a_merge_patch(cluster, cli):
+    put(cluster, "slip/list", [1])
+    put(cluster, "slip/record", {"tags": []})
+    for key, mistaken, cause in (("slip/list", [APPEND], "json-patch+json"), ("slip/record", APPEND, "in [ and ]")):
+        assert cause in manage(cluster, f"PATCH /v1/kv/{key}", mistaken, 400)["detail"]
+        transaction = {"success": [{"patch": {"key": key, "value": mistaken}}]}
+        assert cause in manage(cluster, "POST /v1/txn", transaction, 400)["detail"]
+    for chosen in (["slip/record"], ["--prefix", "slip/", "--filter", "*"]):
+        assert "in [ and ]" in cli.refused("patch", *chosen, json.dumps(APPEND), code=INVALID)
+    assert (cli.ok("get", "slip/list").strip(), json.loads(cli.ok("get", "slip/record"))) == (b"[1]", {"tags": []})
 
 
 def test_a_retry_with_an_idempotency_key_gets_the_first_answer(cluster):

@@ -80,6 +80,14 @@ TEST(sums, count_each_element_of_an_array_although_a_facet_counts_a_value_once) 
   EXPECT_EQ(found.facets.at(0).values.at(1).stats.at(0).sum, "17");
 }
 
+TEST(sums, are_refused_if_an_entry_would_get_the_numbers_of_other_elements) {
+  const auto asked = counting({.field = "v.sku", .stats = {"v.n"}});
+  const auto apart = store_of({R"({"sku":["a","b"],"n":1})", R"([{"sku":"a","n":2},{"sku":"a","n":3}])"});
+  EXPECT_EQ(apart.answer(asked).facets.at(0).values.at(0).stats.at(0).sum, "6");
+  const auto mixed = store_of({R"([{"sku":"a","n":1},{"sku":"b","n":100}])"});
+  EXPECT_THAT(search_in(mixed.index, asked).detail, HasSubstr("the other elements"));
+}
+
 TEST(number_buckets, have_the_decimal_multiples_of_their_width_as_bounds) {
   const auto s = store_of({"0.3", "0.35", "-0.1", "-0.05", "0.7", "[0.71,0.72]", R"("0.3")"});
   EXPECT_THAT(entries_of(s, {.field = "v", .by = "0.1"}),
@@ -165,6 +173,7 @@ TEST(facet_options, that_are_wrong_or_without_effect_are_refused_with_their_caus
            {{.field = "v", .by = "5", .zone = "UTC"}, "zone needs a unit of time"},
            {{.field = "v", .by = "day", .zone = "Europe/Berlim"}, "is unknown"},
            {{.field = "v", .by = "day", .zone = "BST"}, "is unknown"},
+           {{.field = "v", .by = "day", .zone = "Etc/Unknown"}, "is unknown"},
            {{.field = "v", .by = "day", .sort = "sum(v)"}, "come in their order"},
            {{.field = "v", .query = "a", .by = "day"}, "no effect beside by"},
            {{.field = "v", .limit = 1'001}, "1 to 1000 values"},

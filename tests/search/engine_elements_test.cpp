@@ -227,6 +227,15 @@ TEST(ordered_strings, are_compared_by_their_bytes_at_any_length) {
   EXPECT_THAT(search_in(s.index, filtering("v<cheap")).detail, HasSubstr("a string in quotation marks"));
 }
 
+TEST(ordered_strings, are_refused_in_a_token_where_a_malformed_time_would_open_all_values) {
+  const auto s = with_records({R"({"at":"2024-01-01"})", R"({"at":"2024-03-01"})"});
+  auto confined = filtering("");
+  confined.token_filter = R"(at<"2024-02-01")";
+  EXPECT_EQ(s.answer(confined).total, 1U);
+  confined.token_filter = R"(at<"Invalid Date")";
+  EXPECT_NE(search_in(s.index, confined).code, search_outcome::ok);
+}
+
 TEST(ordered_strings, do_not_let_a_change_take_a_word_for_a_time_or_digits_for_a_number) {
   const auto s = with_records({R"({"at":"2024-06-01","size":"9"})"});
   EXPECT_THAT(s.answer(filtering(R"(at<"yesterday")")).warnings,

@@ -145,5 +145,23 @@ TEST_F(resumed_pages, end_when_their_collection_gets_another_order) {
   EXPECT_EQ(search_in(store_.index, asked).code, search_outcome::cursor_gone);
 }
 
+TEST_F(resumed_pages, end_instead_of_skipping_values_when_other_values_change_what_the_words_match) {
+  for (const auto* typed : {"ketle", "kettle lid"}) {
+    const std::string name{typed, 4};
+    store_.add_collection(name, {},
+                          {R"({"n":1,"t":"kettle"})", R"({"n":2,"t":"kettle"})", R"({"t":"a"})",
+                           R"({"t":"b"})", R"({"t":"c"})"});
+    auto asked = plain_ask_of(typed);
+    asked.collection = name;
+    asked.sort = "n";
+    asked.paged = true;
+    asked.after = {store_.answer(asked).hits.at(0).position};
+    store_.put(name + "/other", R"({"n":3,"t":"kettle"})");
+    EXPECT_EQ(store_.answer(asked).hits.size(), 2U) << typed;
+    store_.put(name + "/exact", R"({"n":4,"t":")" + std::string{typed} + "\"}");
+    EXPECT_EQ(search_in(store_.index, asked).code, search_outcome::cursor_gone) << typed;
+  }
+}
+
 } // namespace
 } // namespace troupe::search::engine_resumed_pages_tests

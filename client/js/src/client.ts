@@ -94,7 +94,7 @@ export class Client extends Store {
    * and throw `CursorGone` if the node that has them is lost, or was not asked for a minute.
    *
    * A text search without `distinct` that has no words or is sorted by fields goes on to its last match, and throws
-   * `CursorGone` only if matches have changed meanwhile. With `snapshot: false` it never does.
+   * `CursorGone` only if matches have changed meanwhile, or with `snapshot: false` the reading of its words.
    */
   async *searchPages<T = unknown>(
     q?: string,

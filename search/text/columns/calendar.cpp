@@ -43,7 +43,8 @@ std::optional<calendar> calendar::of_zone(std::string_view name) {
       icu::TimeZone::createTimeZone(icu::UnicodeString::fromUTF8(id))};
   calendar made;
   made.zone_ = std::dynamic_pointer_cast<const icu::BasicTimeZone>(zone);
-  if (!made.zone_ || *zone == icu::TimeZone::getUnknown()) return std::nullopt;
+  if (icu::UnicodeString found; !made.zone_ || zone->getID(found) == UCAL_UNKNOWN_ZONE_ID)
+    return std::nullopt;
   return made;
 }
 

@@ -73,12 +73,7 @@ public:
 
   std::uint32_t of(counted_key key) {
     auto& number = cell_of(key);
-    if (number != unused) [[likely]]
-      return number;
-    number = size();
-    keys_.push_back(key);
-    if (keys_.size() * 2 > cells_.size()) grow();
-    return size() - 1;
+    return number != unused ? number : add(key, number);
   }
   bool contains(counted_key key) { return cell_of(key) != unused; }
   std::uint32_t size() const { return static_cast<std::uint32_t>(keys_.size()); }
@@ -87,6 +82,15 @@ public:
 private:
   static constexpr std::uint32_t unused = UINT32_MAX;
   static constexpr std::size_t cells_min = 1'024;
+
+  /// A small table stays sparse, because each collision is a mispredicted branch.
+  [[gnu::noinline]] std::uint32_t add(counted_key key, std::uint32_t& cell) {
+    constexpr std::size_t sparse_cells_max = 8'192;
+    cell = size();
+    keys_.push_back(key);
+    if (keys_.size() * (cells_.size() <= sparse_cells_max ? 6 : 2) > cells_.size()) grow();
+    return size() - 1;
+  }
 
   std::uint32_t& cell_of(counted_key key) {
     auto hash = (key.bits ^ seed_) * 0x9E3779B97F4A7C15U;

@@ -29,12 +29,20 @@ result<facet_counts> count_facet(std::span<const counted_slots> all, pace pacing
                                  const facet_request& facet) {
   auto zone = calendar::of_zone(facet.zone);
   if (!zone)
-    return error{errc::invalid_argument,
-                 "the zone " + quoted_key(facet.zone) +
-                     " is unknown; write a name such as Europe/Berlin or UTC, or an offset such as +02:00"};
+    return error{errc::invalid_argument, "the zone " + quoted_key(facet.zone) +
+                                             " is unknown; write a name such as Europe/Berlin or UTC, or an "
+                                             "offset such as +02:00, in a URL %2B02:00"};
   auto entries = facet.by.empty() ? value_entries(all, pacing, facet)
                                   : bucket_entries(all, pacing, facet, *std::move(zone));
   const auto fields = summarised_fields(facet);
+  // The columns do not tell which element of an array a fact belongs to.
+  const auto outer = facet.field.substr(0, facet.field.find('.')) + '.';
+  for (const auto& field : fields)
+    if (field != facet.field && field.starts_with(outer) && entries.counts.has_several_of_both(field))
+      return error{errc::invalid_argument, "a value has several of both " + quoted_key(facet.field) +
+                                               " and " + quoted_key(field) +
+                                               ", so each entry would get the numbers of the other elements "
+                                               "too; store the elements as values of their own"};
   std::size_t statistics_bytes = 0;
   for (const auto& field : fields)
     statistics_bytes += sizeof(facet_range) + field.size();

@@ -118,4 +118,19 @@ std::vector<number_summary> value_counts::summarise(std::string_view field,
   return out;
 }
 
+bool value_counts::has_several_of_both(std::string_view field) const {
+  bool found = false;
+  for (std::size_t place = 0; place < all_.size() && may_repeat_; ++place) {
+    const auto& index = *all_[place].index;
+    const auto c = index.columns().find(index.fields().find(field));
+    if (!c) continue;
+    each_among(c->numbers, index.slots(), pacing_, *all_[place].among, 50,
+               [&, last = slot_t{UINT32_MAX}](slot_t s, double) mutable {
+                 if (!found && std::exchange(last, s) == s)
+                   found = std::ranges::equal_range(members_[place], s, {}, &member::slot).size() > 1;
+               });
+  }
+  return found;
+}
+
 } // namespace troupe::search

@@ -60,6 +60,8 @@ public:
 
   /// Returns, for each of these entries, the summary of the numbers that its documents have in a field.
   std::vector<number_summary> summarise(std::string_view field, std::span<const std::uint32_t> entries) const;
+  /// Returns whether a document has several entries, and several numbers in this field.
+  bool has_several_of_both(std::string_view field) const;
 
 private:
   /// Says that a document has an entry.

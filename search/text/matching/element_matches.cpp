@@ -146,11 +146,25 @@ slot_set element_matches(const index_view& view, const query_node& element, cons
   if (needed && find_node(condition, matches_words) == nullptr) add_named_fields(condition, fields);
   element_test test{view, condition, ask};
   element_reader reader{element.text, fields};
+  // The values are scattered in memory, so the cache misses of several are made to overlap.
+  std::vector<std::pair<slot_t, const blob*>> batch;
+  const auto test_batch = [&] {
+    for (const auto& [s, stored] : batch)
+      for (std::size_t at = 0; !stored->is_handle() && at < std::min<std::size_t>(stored->size(), 512);
+           at += 64)
+        __builtin_prefetch(&stored->view()[at]);
+    for (const auto& [s, stored] : batch) {
+      const auto value = stored->loaded();
+      view.pacing().spend(200 + 3 * value.size());
+      reader.any_element(value.view(), [&](std::string_view one) { return test.add(s, one); });
+    }
+    batch.clear();
+  };
   candidates.each([&](slot_t s) {
-    const auto value = value_of(index.slots().doc(s)).loaded();
-    view.pacing().spend(200 + 3 * value.size());
-    reader.any_element(value.view(), [&](std::string_view one) { return test.add(s, one); });
+    batch.emplace_back(s, &value_of(index.slots().doc(s)));
+    if (batch.size() == 16) test_batch();
   });
+  test_batch();
   auto found = test.finish();
   if (ask.steps != nullptr && ask.steps->size() < plan_steps_max)
     ask.steps->push_back({plan_step::way::test, element.text, found.count()});

@@ -55,6 +55,7 @@ nav:
       - guides/tuning-search.md
       - guides/tenants.md
       - guides/import.md
+      - guides/postgres.md
       - guides/console.md
       - guides/etcd.md
       - guides/kubernetes.md

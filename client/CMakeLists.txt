@@ -2,7 +2,11 @@
 
 troupe_library(client FOLDERS . PRECOMPILED caf LINKS troupe::messages troupe::middleman)
 
+troupe_library(follow FOLDERS follow PRECOMPILED values
+  LINKS troupe::client troupe::formats PostgreSQL::PostgreSQL absl::cleanup absl::str_format absl::strings)
+
 file(GLOB cli_sources CONFIGURE_DEPENDS cli/*.cpp import/*.cpp)
 troupe_program(troupe SOURCES ${cli_sources} PRECOMPILED values
-  LINKS troupe::client troupe::command_line troupe::etcd_schema troupe::formats troupe::jwt troupe::secrets troupe::curl)
+  LINKS troupe::client troupe::command_line troupe::etcd_schema troupe::follow troupe::formats troupe::jwt
+    troupe::secrets troupe::curl)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

@@ -81,7 +81,8 @@ install(CODE "
 install(FILES deploy/debian/cluster.toml DESTINATION /etc/troupe COMPONENT server EXCLUDE_FROM_ALL)
 install(FILES deploy/debian/troupe.default DESTINATION /etc/default RENAME troupe COMPONENT server EXCLUDE_FROM_ALL)
 install(FILES deploy/debian/troupe.logrotate DESTINATION /etc/logrotate.d RENAME troupe COMPONENT server EXCLUDE_FROM_ALL)
-install(FILES deploy/debian/troupe.service DESTINATION lib/systemd/system COMPONENT server EXCLUDE_FROM_ALL)
+install(FILES deploy/debian/troupe.service deploy/debian/troupe-follow@.service DESTINATION lib/systemd/system
+  COMPONENT server EXCLUDE_FROM_ALL)
 
 install(DIRECTORY build/model/all-MiniLM-L6-v2 DESTINATION ${CMAKE_INSTALL_DATADIR}/troupe
   COMPONENT model-minilm EXCLUDE_FROM_ALL)

@@ -10,7 +10,7 @@ endif()
 if(TROUPE_QUICK_BUILD AND link_objects_last)
   set(CMAKE_CXX_LINK_EXECUTABLE "${link_objects_last}")
   set(hardly_optimised troupe trouped troupe-recover troupe_backup_target troupe_client troupe_command_line
-    troupe_config troupe_curl troupe_node troupe_node_data)
+    troupe_config troupe_curl troupe_follow troupe_node troupe_node_data)
 endif()
 
 function(troupe_choose_optimisation target)

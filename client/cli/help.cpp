@@ -164,6 +164,11 @@ constexpr command_help command_helps[]{
   $ troupe import examples/products.csv --prefix products/
   # Copy the keys of an etcd cluster
   $ troupe import --etcd http://localhost:2379)sh"},
+    {"follow", backups_group, R"sh(
+  # Keep the collection "products" equal to that table
+  $ troupe follow postgresql://app@db/shop --table products
+  # Stop for good, so that PostgreSQL keeps no more changes for it
+  $ troupe follow postgresql://app@db/shop --table products --remove)sh"},
     {"backup", backups_group, R"sh(
   # Save a backup
   $ troupe backup monday.snap

@@ -95,6 +95,7 @@ cli_actions add_commands(CLI::App& app, raw_options& raw, std::vector<std::strin
   add_search_command(app, raw, actions);
   add_collection_commands(app, actions);
   add_import_command(app, actions);
+  add_follow_command(app, actions);
   add_backup_command(app, actions);
   add_backups_commands(app, actions);
   add_restore_command(app, actions);

@@ -80,6 +80,7 @@ void add_backup_command(CLI::App& app, cli_actions& actions);
 void add_backups_commands(CLI::App& app, cli_actions& actions);
 void add_restore_command(CLI::App& app, cli_actions& actions);
 void add_import_command(CLI::App& app, cli_actions& actions);
+void add_follow_command(CLI::App& app, cli_actions& actions);
 void add_health_command(CLI::App& app, cli_actions& actions);
 void add_verify_command(CLI::App& app, cli_actions& actions);
 void add_maintenance_commands(CLI::App& app, cli_actions& actions);

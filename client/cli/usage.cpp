@@ -4,11 +4,18 @@
 #include "client/cli/options.hpp"
 #include "program/shell_words.hpp"
 
+#include <algorithm>
 #include <string_view>
 
 namespace troupe::client {
 
 namespace {
+
+/// The address of a database may have a password, which no message repeats.
+std::string without_password(const std::string& word) {
+  const bool may_have_one = word.contains("password=") || (word.contains("://") && word.contains('@'));
+  return may_have_one ? "..." : word;
+}
 
 /// Returns the words that name a command, such as "troupe member add".
 std::string path_of(const CLI::App& command) {
@@ -55,7 +62,7 @@ usage_error usage_error_of(const CLI::App& app, const CLI::ParseError& error, co
   if (const auto extra = app.remaining(true); !extra.empty()) {
     if (const auto advice = advice_for_task(extra.front());
         !advice.empty() && (extra.front() == first || extra.front().starts_with('-')))
-      return {"not expected: " + extra.front(), "; " + advice};
+      return {"not expected: " + without_password(extra.front()), "; " + advice};
     // The parser skips an unknown command, and may have taken one of its arguments for another.
     if (extra.front() == first &&
         app.get_subcommands([&](auto* one) { return one->get_name() == first; }).empty())
@@ -65,7 +72,7 @@ usage_error usage_error_of(const CLI::App& app, const CLI::ParseError& error, co
   std::string unexpected;
   for (auto& word : app.remaining(true)) {
     if (last.get_require_subcommand_min() > 0 && !word.starts_with('-')) return unknown_command(last, word);
-    if (word != "--") unexpected += " " + word;
+    if (word != "--") unexpected += " " + without_password(word);
   }
   const auto code = static_cast<CLI::ExitCodes>(error.get_exit_code());
   if (code == CLI::ExitCodes::ExtrasError)
@@ -92,6 +99,7 @@ std::string explain(CLI::App& app, const CLI::ParseError& error, std::vector<std
   const auto wrong = usage_error_of(app, error, first == line.end() ? "" : *first);
   auto meant = meant_line(app, std::move(line));
   if (!meant) return wrong.what + wrong.advice;
+  std::ranges::transform(*meant, meant->begin(), without_password);
   meant->insert(meant->end(), rest.begin(), rest.end());
   // The description warns if the command does more than its namesake, such as replacing what exists.
   const auto& command = chosen_command(app);

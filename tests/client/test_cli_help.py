@@ -14,7 +14,7 @@ from support.programs import CHECKOUT, MODEL_DIR, program
 
 # These run until they are interrupted, or need other machines, an archive, an empty cluster or a drawn id.
 ONLY_PARSED = re.compile(r"troupe (watch|lease keep-alive|transfer|member (add|replace|promote|remove)|token revoke|"
-                         r"--endpoints|mcp|import --etcd|restore monday.snap|.*(/mnt/backups|s3://))")
+                         r"--endpoints|mcp|import --etcd|follow|restore monday.snap|.*(/mnt/backups|s3://))")
 # What a command's examples take for granted, besides the effects of the examples that --help lists before them.
 BEFORE = {
     "del": "troupe put cache/1 old",

@@ -13,7 +13,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "client" / "python" / "tests"))
 
 # Makes pytest show the values of assertions that fail in these modules, too.
-pytest.register_assert_rewrite("support.cluster", "support.deadline", "support.etcd_clients")
+pytest.register_assert_rewrite("support.cluster", "support.deadline", "support.etcd_clients", "support.followers")
 pytest_plugins = ["support.side_by_side", "support.small_disks"]
 
 
@@ -59,6 +59,23 @@ def client(cluster, request):
     with kind(nodes=cluster.addresses, timeout=20) as db:
         db.bulk_delete(db.scan(keys_only=True))
         yield db
+
+
+@pytest.fixture(scope="module")
+def postgres():
+    from support.postgres import Postgres
+
+    with Postgres() as server:
+        yield server
+
+
+@pytest.fixture
+def followed(postgres, make_cluster):
+    """A new database of the module's PostgreSQL server, and a new node for its followers."""
+    from support.followers import Followed
+
+    with Followed(postgres, make_cluster(size=1).start()) as made:
+        yield made
 
 
 @pytest.fixture(scope="session")

@@ -44,6 +44,7 @@ MAY_INCLUDE = {
                    "net/curl/",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
+    "client/follow": ("formats", "command", "base"),
     "client/import": ("formats", "net/curl/", "net/etcd/rpc.pb.h", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
@@ -105,7 +106,8 @@ SUBFOLDER_MAY_INCLUDE = {
     # The library knows nothing of the command line, and the reader of etcd knows no cluster.
     "client": (),
     "client/import": (),
-    "client/cli": ("client", "client/import"),
+    "client/follow": ("client",),
+    "client/cli": ("client", "client/follow", "client/import"),
     # Text and vectors know nothing of each other, nor of the model. The engine stands on all of them.
     "search/documents": (),
     "search/words": ("search/documents",),

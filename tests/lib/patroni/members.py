@@ -12,17 +12,13 @@ from typing import Any, Sequence
 
 import psutil
 import psycopg2
+from support import postgres
 from support.cluster import http_request
 from support.ports import free_port
 
 # The shortest that Patroni's rule allows (loop_wait + 2 * retry_timeout <= ttl), with a second for each of three nodes.
 LOOP_WAIT, RETRY_TIMEOUT, TTL = 1, 3, 7
 SCOPE = "test"
-
-
-def postgres_programs() -> Path:
-    servers = Path("/usr/lib/postgresql").glob("*/bin/postgres")
-    return max(servers, key=lambda path: float(path.parts[-3])).parent
 
 
 def owner() -> dict[str, Any]:
@@ -55,7 +51,7 @@ class Member:
             "restapi": {"listen": api, "connect_address": api},
             "bootstrap": {"dcs": shared_settings(synchronous), "initdb": ["no-sync", {"wal-segsize": "1"}]},
             "postgresql": {
-                "listen": address, "connect_address": address, "bin_dir": str(postgres_programs()),
+                "listen": address, "connect_address": address, "bin_dir": str(postgres.programs()),
                 "data_dir": str(self.folder / "data"), "pgpass": str(self.folder / "pgpass"),
                 "basebackup": ["no-sync", {"checkpoint": "fast"}],
                 "pg_hba": [f"host {database} all 127.0.0.1/32 scram-sha-256" for database in ("all", "replication")],

@@ -18,7 +18,8 @@ then prints.
 
 Use `setup` only to start nodes and to wait, because all data that a reader needs must come from commands that the
 reader sees. `start_node [FLAGS]` and `start_cluster` start nodes and wait until they are ready. `ready PORT` waits for
-one node, and `eventually COMMAND` repeats a command until it succeeds.
+one node, and `eventually COMMAND` repeats a command until it succeeds. `start_postgres NAME` starts PostgreSQL with a
+database of that name.
 """
 
 import dataclasses
@@ -42,6 +43,14 @@ start_node() { trouped "$@" >>node.log 2>&1 & ready 8000; }
 start_cluster() {
   for node in n1 n2 n3; do trouped --config examples/cluster.toml --node $node >>$node.log 2>&1 & done
   ready 8000 8001 8002
+}
+# PostgreSQL refuses to run as root.
+start_postgres() {
+  local programs=(/usr/lib/postgresql/*/bin) as_user=(unshare --map-user=65534 --map-group=65534)
+  export PGHOST=127.0.0.1 PGPORT=5432 PGUSER=app
+  "${as_user[@]}" "${programs[-1]}/initdb" --username=app --auth=trust --encoding=UTF8 --locale=C --no-sync pg || return
+  "${as_user[@]}" "${programs[-1]}/postgres" -D pg -k '' -h 127.0.0.1 --wal_level=logical --fsync=off >pg.log 2>&1 &
+  eventually createdb "$1"
 }
 python3() { /usr/bin/python3 "$@"; }
 # As on a terminal, where curl shows no progress.

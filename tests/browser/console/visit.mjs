@@ -165,6 +165,9 @@ export class Visit {
   }
 
   async close() {
-    await Promise.all(this.#pages.map((page) => page.close()));
+    // A route that still handles a request would throw when its page closes, and end the driver.
+    const open = this.#pages.filter((page) => !page.isClosed());
+    await Promise.all(open.map((page) => page.unrouteAll({ behavior: "ignoreErrors" })));
+    await Promise.all(open.map((page) => page.close()));
   }
 }

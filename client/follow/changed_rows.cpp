@@ -58,16 +58,18 @@ void change_collector::note(const stream::row_change& message) {
     changes_.concerns_all = changes_.concerns_all || places.empty();
     for (std::size_t row = 0; row < message.rows.size() && !places.empty(); ++row) {
       text_row values;
+      std::size_t bytes = 0;
       for (const auto place : places) {
         // A large value that an update has left alone is in the old row.
         const auto& own = message.rows[row].at(place);
         const auto& one = own.is == stream::field::kind::unchanged ? message.rows.front().at(place) : own;
         changes_.concerns_all = changes_.concerns_all || one.is == stream::field::kind::unchanged;
         if (one.is == stream::field::kind::text) values.emplace_back(one.text);
-        changes_.bytes += bytes_of_entry + one.text.size();
+        bytes += bytes_of_entry + one.text.size();
       }
       // NULL joins no row.
-      if (values.size() == places.size()) changes_.by_join[number].insert(std::move(values));
+      if (values.size() == places.size() && changes_.by_join[number].insert(std::move(values)).second)
+        changes_.bytes += bytes;
     }
   }
 }

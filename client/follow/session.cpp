@@ -129,9 +129,9 @@ result<void> session::start() {
   }
   if (has_all_changes && !has_same_data) {
     // The deletions that the slot knows of come first, since they need no --max-deletes.
-    const auto newest = source_.db.row("SELECT pg_current_wal_flush_lsn() - '0/0'");
-    if (!newest) return newest.error();
-    comparison_due_ = std::stoull(newest->front());
+    const auto end = end_of_log();
+    if (!end) return end.error();
+    comparison_due_ = *end;
   }
   if (auto started = slot_.start(confirmed_); !started) return started;
   collector_.emplace(from.joins, confirmed_);
@@ -165,14 +165,20 @@ result<void> session::step() {
 }
 
 result<void> session::receive() {
-  const auto end = clock::now() + status_interval;
+  // Reading rows again may cost as much for a few changes as for many, as where one row joins thousands. So
+  // after slow work, the next batch takes all that has been committed meanwhile.
+  const auto began = clock::now();
+  const auto busy = began - last_received_;
+  const auto backlog_end = busy > status_interval ? end_of_log() : log_position{0};
+  if (!backlog_end) return backlog_end.error();
   while (collector_->changes().bytes < batch_bytes_max) {
     report_status(false);
     if (stream_failure_) return *stream_failure_;
     // A small transaction is applied whole. Without a pause in the stream, further ones join it for a while.
     const bool may_end = !collector_->is_within_transaction();
-    if (may_end && clock::now() >= end) break;
-    const bool has_batch = may_end && !collector_->changes().empty();
+    const bool is_behind = collector_->received() < *backlog_end;
+    if (may_end && clock::now() >= (is_behind ? began + busy : began + status_interval)) break;
+    const bool has_batch = may_end && !is_behind && !collector_->changes().empty();
     const auto bytes = source_.replication.receive(has_batch ? 0ms : status_interval);
     if (!bytes) return bytes.error();
     if (bytes->empty() && has_batch) break;
@@ -183,7 +189,14 @@ result<void> session::receive() {
     if (const auto* alive = std::get_if<stream::keepalive>(&*message); alive && alive->wants_reply)
       report_status(true);
   }
+  last_received_ = clock::now();
   return {};
+}
+
+result<log_position> session::end_of_log() {
+  const auto end = source_.db.row("SELECT pg_current_wal_flush_lsn() - '0/0'");
+  if (!end) return end.error();
+  return std::stoull(end->front());
 }
 
 result<void> session::wait_until_visible(const std::set<std::uint32_t>& transactions) {

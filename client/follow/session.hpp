@@ -39,6 +39,7 @@ private:
   result<void> step();
   /// Reads from the stream until a batch is due, or until it is time for other duties.
   result<void> receive();
+  result<log_position> end_of_log();
   result<void> apply(const changed_rows& changes);
   result<void> wait_until_visible(const std::set<std::uint32_t>& transactions);
   /// Returns the keys of the rows that the changes concern, or nothing if comparing all of them is better.
@@ -70,6 +71,7 @@ private:
   std::optional<failure> stream_failure_; ///< of a status update
   clock::time_point last_status_;
   clock::time_point last_stored_;
+  clock::time_point last_received_ = clock::now();
   clock::time_point last_checked_ = clock::now();
 };
 

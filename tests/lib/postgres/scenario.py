@@ -119,6 +119,8 @@ class Scenario:
 
     def start_followers(self) -> None:
         self.followers = {source: self.followed.start(source, *options) for source, options in SOURCES.items()}
+        # Only at its start does a follower fail if a side cannot be reached.
+        self.wait_for(lambda: all("note:" in one.log() for one in self.followers.values()), "the followers have begun")
 
     def kill_the_followers(self) -> None:
         for follower in self.followers.values():

@@ -378,7 +378,7 @@ def test_search_shows_hits_and_why(cli):
 
 def test_search_refuses_what_is_wrong(cli):
     assert "q" in cli.refused("search", "--syntax", "query", '"no end', code=INVALID)
-    assert "limit" in cli.refused("search", "--limit", "0", "owl", code=INVALID)
+    assert "limit" in cli.refused("search", "--limit", "1001", "owl", code=INVALID)
     cli.refused("search", code=INVALID)
     cli.refused("search", "--cursor", "rubbish", code=NO)
     cli.refused("search", "--mode", "both", "owl", code=INVALID)

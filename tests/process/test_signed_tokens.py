@@ -59,8 +59,8 @@ def keys_of(cluster, user):
     return [key for key in manage(cluster, "GET /v1/signing-keys")["signing_keys"] if key["user"] == user]
 
 
-def first_cursor(node, token, prefix="t/1/"):
-    return ask(node, token, f"GET /v1/search?prefix={prefix}&paged=true&limit=1", status=200)["cursor"]
+def first_cursor(node, token, search="prefix=t/1/"):
+    return ask(node, token, f"GET /v1/search?{search}&paged=true&limit=1", status=200)["cursor"]
 
 
 def next_page(node, token, cursor):
@@ -343,7 +343,7 @@ def test_the_cursors_of_one_subject_do_not_end_that_of_another(make_cluster):
     signer, node = new_signer(made), made.nodes[0]
     store(made, {f"large/{number}": " " * 50_000 + "word" for number in range(20)})
     greedy, modest = (signer.sign([""], sub=subject) for subject in ("greedy", "modest"))
-    modest_cursor = first_cursor(node, modest)
-    greedy_cursors = [first_cursor(node, greedy, "large/") for _ in range(100)]  # Each keeps 1 MB.
+    # Each keeps 1 MB. A search by relevance cannot go on without its snapshot.
+    modest_cursor, *greedy_cursors = (first_cursor(node, token, "q=word") for token in (modest, *[greedy] * 100))
     assert [next_page(node, greedy, greedy_cursors[place]).status for place in (0, -1)] == [410, 200]
     assert next_page(node, modest, modest_cursor).status == 200

@@ -103,6 +103,7 @@ CORRECTED = {
          "bytes that hold a JSON object have fields"),
         ("search_options.test.mjs::gives InstantSearch as many hits as a facet has counted, with and without partial "
          "matches", "Partial matches are added below 10 complete ones"))},
+    ("scripts", "test_cli.py::test_search_refuses_what_is_wrong"): "It is answered, and no longer refused",
     **{("javascript-new-library", test): "`facet_stats` also has `count`, `sum` and `avg`" for test in (
         "search.test.mjs::highlights matches at JavaScript string indices, and keeps 64-bit integers exact",
         "search_options.test.mjs::returns exact facet statistics for 64-bit integers")},

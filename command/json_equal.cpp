@@ -56,7 +56,7 @@ bool json_equal(std::string_view left, std::string_view right, patch_work& work)
   }
   const auto ours = decimal::read(left);
   const auto theirs = decimal::read(right);
-  return ours && theirs && ours->compare_to(*theirs) == 0;
+  return ours && theirs && std::is_eq(ours->compare_to(*theirs));
 }
 
 } // namespace troupe

@@ -59,8 +59,8 @@ result<json_pointer> read_pointer(std::string_view json, std::string_view member
       tokens.emplace_back();
     } else if (text[at] != '~') {
       tokens.back() += text[at];
-    } else if (++at < text.size() && (text[at] == '0' || text[at] == '1')) {
-      tokens.back() += text[at] == '0' ? '~' : '/';
+    } else if (at + 1 < text.size() && (text[at + 1] == '0' || text[at + 1] == '1')) {
+      tokens.back() += text[++at] == '0' ? '~' : '/';
     } else {
       return mistake(" has a ~ that is neither ~0, for a tilde, nor ~1, for a slash");
     }
@@ -88,7 +88,7 @@ result<void> read_operand(patch_step& step, std::string_view json) {
   return {};
 }
 
-result<patch_step> read_step(json_cursor& in) {
+result<patch_step> read_patch_step(json_cursor& in) {
   const auto given = members_of_step(in);
   if (!given) return given.error();
   const auto named = std::ranges::find(step_names, given->op.starts_with('"') ? unescaped(given->op) : "");
@@ -132,7 +132,7 @@ result<std::vector<patch_step>> read_json_patch(std::string_view patch) {
   json_cursor in{patch};
   in.blanks();
   in.elements([&] {
-    auto step = read_step(in);
+    auto step = read_patch_step(in);
     if (!step)
       mistake = "operation " + std::to_string(steps.size() + 1) + ": " + step.error().detail;
     else if (steps.size() == json_patch_operation::steps_max)

@@ -32,7 +32,7 @@ std::string on_one_line(std::string_view message) {
 }
 
 failure failure_of_statement(const PGresult* answer) {
-  const auto field = [&](int code) {
+  const auto field = [&](char code) {
     const char* text = PQresultErrorField(answer, code);
     return std::string{text != nullptr ? text : ""};
   };
@@ -44,7 +44,7 @@ failure failure_of_statement(const PGresult* answer) {
   constexpr std::array passing{"08", "40", "53", "55006", "55P03", "57"};
   const bool passes = std::ranges::any_of(passing, [&](const char* one) { return state.starts_with(one); });
   auto text = "PostgreSQL: " + field(PG_DIAG_MESSAGE_PRIMARY);
-  for (const int code : {PG_DIAG_MESSAGE_DETAIL, PG_DIAG_MESSAGE_HINT})
+  for (const char code : {PG_DIAG_MESSAGE_DETAIL, PG_DIAG_MESSAGE_HINT})
     if (const auto more = field(code); !more.empty()) text += " (" + more + ")";
   return {passes             ? failure_kind::unavailable
           : state == "42501" ? failure_kind::forbidden

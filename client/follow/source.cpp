@@ -164,7 +164,7 @@ private:
 
   /// Reads TABLE:COLUMN=VIEW_COLUMN,... or TABLE:*.
   result<void> add_join(const std::string& text) {
-    const auto malformed =
+    auto malformed =
         unfit_source("--join is written as in comments:ticket_id=id, and not as " + in_quotes(text));
     const auto colon = text.rfind(':');
     if (colon == std::string::npos) return malformed;

@@ -190,7 +190,7 @@ TEST_F(json_patch_model, random_patches_give_what_the_model_gives) {
       root = std::move(next);
       patch.append(count++ == 0 ? "" : ",").append(json_of(s));
     }
-    patch = '[' + patch + ']';
+    patch.insert(0, 1, '[') += ']';
     const auto done = patch_json(value, read_json_patch(patch).value(), SIZE_MAX);
     if (fails) {
       ASSERT_TRUE(done.cause.starts_with(std::format("operation {} ", count))) << value << '\n' << patch;

@@ -9,7 +9,7 @@ namespace troupe::fuzzing {
 namespace json_patches_target {
 namespace {
 
-constexpr std::size_t result_bytes_max = 64 * 1024;
+constexpr std::size_t result_bytes_max = 64 << 10;
 
 std::string_view without_outer_blanks(std::string_view json) {
   const auto begin = json.find_first_not_of(" \t\r\n");

@@ -47,7 +47,8 @@ def test_searches_of_the_sample_shop_have_the_expected_number_of_hits(node, quer
 
 def test_the_command_line_leaves_the_switches_that_it_is_not_given_to_the_node(node, cli):
     def total(*options):
-        return json.loads(cli("search", "the kettle", "--fill", "0", "--fields", "name", "--json", *options)[1])["total"]
+        _, out, _ = cli("search", "the kettle", "--fill", "0", "--fields", "name", "--json", *options)
+        return json.loads(out)["total"]
 
     assert (total(), total("--optional-stop-words=false")) == (6, 0)
 

@@ -7,6 +7,8 @@
 
 #include <gmock/gmock.h>
 
+#include <format>
+
 #include <numeric>
 #include <set>
 
@@ -226,8 +228,7 @@ protected:
         cents +=
             (cents.empty() ? "" : ",") + std::to_string(t.cents.emplace_back(below(9) * 125 - 300)) + "e-2";
       const auto key = std::string(1, static_cast<char>('a' + below(3))) + "/" + std::to_string(below(300));
-      store_.put(key, R"({"group":)" + std::to_string(t.group) + R"(,"agent":[)" + agents + R"(],"price":[)" +
-                          cents + "]}");
+      store_.put(key, std::format(R"({{"group":{},"agent":[{}],"price":[{}]}})", t.group, agents, cents));
       tickets_[key] = t;
     }
   }

@@ -34,6 +34,8 @@ SOURCES = {
     "threads": ("--key", "{id}", "--join", "tickets:id=id", "--join", "comments:ticket=id",
                 "--join", "agents:id=agent"),
 }
+# Each change of an agent writes a fiftieth of the view, which is too much to watch all of it.
+WATCHED = ("tickets/", "threads/7")
 SOME_TICKET = "(SELECT min(id) FROM tickets WHERE id >= %(ticket)s)"
 STATEMENTS = (
     "INSERT INTO tickets (agent, body) VALUES (%(agent)s, %(text)s)",
@@ -64,7 +66,8 @@ class Scenario:
         first_revision = self.followed.db.revision()
         draw = random.Random(self.seed)
         kinds = [self.kill_the_followers, self.crash_postgres, self.kill_the_leader, self.restart_postgres]
-        with concurrent.futures.ThreadPoolExecutor() as pool:
+        with concurrent.futures.ThreadPoolExecutor(max_workers=5) as pool:
+            watchers = [pool.submit(self.check_history, prefix, first_revision) for prefix in WATCHED]
             writers = [pool.submit(self.write, number) for number in range(3)]
             try:
                 self.start_followers()
@@ -76,15 +79,17 @@ class Scenario:
                         self.wait_for_followers()
                     goal = self.commits.total() + draw.randrange(100)
                     self.wait_for(lambda: self.commits.total() >= goal, "the writers go on")
+                self.ending.set()
+                for writer in writers:
+                    writer.result()
+                for source in SOURCES:
+                    self.followed.assert_equal(source)
             finally:
                 self.ending.set()
-            for writer in writers:
-                writer.result()
-        for source in SOURCES:
-            self.followed.assert_equal(source)
-        writes = sum(self.check_history(source, first_revision) for source in SOURCES)
+                self.followed.db.bulk_set({prefix + "end": 0 for prefix in WATCHED})
+            writes = sum(watcher.result() for watcher in watchers)
         return (f"{self.commits.total():,} transactions beside {faults} faults: the table and the view are equal, "
-                f"and none of {writes:,} writes went back in time")
+                f"and none of {writes:,} watched writes went back in time")
 
     def write(self, number: int) -> None:
         draw = random.Random(f"{self.seed} {number}")
@@ -141,12 +146,11 @@ class Scenario:
         self.followed.postgres.stop()
         self.followed.postgres.start()
 
-    def check_history(self, source: str, after: int) -> int:
-        """Checks that no record got an older version than it had. Returns the number of writes."""
-        self.followed.db.set(f"{source}/end", 0)
+    def check_history(self, prefix: str, after: int) -> int:
+        """Checks that no record gets an older version than it had. Returns the number of writes."""
         versions, writes = {}, 0
-        with contextlib.closing(self.followed.db.watch(prefix=f"{source}/", from_revision=after + 1)) as events:
-            for event in itertools.takewhile(lambda one: one.key != f"{source}/end", events):
+        with contextlib.closing(self.followed.db.watch(prefix=prefix, from_revision=after + 1)) as events:
+            for event in itertools.takewhile(lambda one: one.key != prefix + "end", events):
                 if event.kind == "put":
                     assert event.value["version"] >= versions.get(event.key, 0), f"{event} went back in time"
                     versions[event.key] = event.value["version"]

@@ -5,6 +5,7 @@
 
 #include <absl/cleanup/cleanup.h>
 
+#include <ranges>
 #include <thread>
 
 namespace troupe::follow {
@@ -20,10 +21,11 @@ constexpr auto status_interval = 100ms;
 /// While nothing changes, it is stored so often, to show that the follower lives.
 constexpr auto heartbeat_interval = 10s;
 constexpr auto definition_interval = 2s;
-/// A batch is applied at this size of its keys, which is that of some 5,000, also within a transaction.
-constexpr std::size_t batch_bytes_max = 512 << 10;
+/// A batch is applied at this size of its keys, which is that of some 80,000, also within a transaction.
+constexpr std::size_t batch_bytes_max = 8 << 20;
 /// If a join concerns more rows, all records are compared.
 constexpr std::size_t joined_keys_max = 100'000;
+constexpr std::ptrdiff_t values_of_a_search_max = 1'000;
 
 std::int64_t unix_ms_now() {
   return std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch())
@@ -242,11 +244,13 @@ result<std::optional<std::set<text_row>>> session::keys_in(const changed_rows& c
     if (!current) return current.error();
     if (current->size() >= joined_keys_max) return std::nullopt;
     keys.insert(current->begin(), current->end());
-    const auto stored = to_.keys_with(by.source_columns, values, joined_keys_max);
-    if (!stored) return stored.error();
-    if (stored->size() >= joined_keys_max) return std::nullopt;
-    for (const auto& key : *stored)
-      if (auto one = source_.from.key.values_in(key)) keys.insert(*std::move(one));
+    for (const auto some : values | std::views::chunk(values_of_a_search_max)) {
+      const auto stored = to_.keys_with(by.source_columns, {some.begin(), some.end()}, joined_keys_max);
+      if (!stored) return stored.error();
+      if (stored->size() >= joined_keys_max || keys.size() >= 2 * joined_keys_max) return std::nullopt;
+      for (const auto& key : *stored)
+        if (auto one = source_.from.key.values_in(key)) keys.insert(*std::move(one));
+    }
   }
   return keys;
 }

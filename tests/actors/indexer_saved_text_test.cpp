@@ -139,7 +139,7 @@ TEST_F(indexer_saved_text, an_unusable_index_file_is_logged_with_the_cause_and_r
     EXPECT_EQ(disk.files(), keys{});
   };
   expect_rebuild(file.substr(0, file.size() - 1), "before offset");
-  expect_rebuild(std::string{file}.replace(8, 1, "\2"), "written by another version");
+  expect_rebuild(std::string{file}.replace(8, 1, "\x7f"), "written by another version");
   cluster = {3, 4};
   expect_rebuild(file, "it is of another cluster");
   cluster = {1, 2};

@@ -233,7 +233,7 @@ TEST(ordered_strings, are_refused_in_a_token_where_a_malformed_time_would_open_a
   confined.token_filter = R"(at<"2024-02-01")";
   EXPECT_EQ(s.answer(confined).total, 1U);
   confined.token_filter = R"(at<"Invalid Date")";
-  EXPECT_NE(search_in(s.index, confined).code, search_outcome::ok);
+  EXPECT_EQ(s.answer(confined).total, 0U) << "a refused filter lets nothing pass";
 }
 
 TEST(ordered_strings, do_not_let_a_change_take_a_word_for_a_time_or_digits_for_a_number) {

@@ -120,10 +120,10 @@ std::vector<number_summary> value_counts::summarise(std::string_view field,
 
 bool value_counts::has_several_of_both(std::string_view field) const {
   bool found = false;
-  for (std::size_t place = 0; place < all_.size() && may_repeat_; ++place) {
+  for (std::size_t place = 0; place < all_.size(); ++place) {
     const auto& index = *all_[place].index;
     const auto c = index.columns().find(index.fields().find(field));
-    if (!c) continue;
+    if (!c || !c->numbers.repeats) continue;
     each_among(c->numbers, index.slots(), pacing_, *all_[place].among, 50,
                [&, last = slot_t{UINT32_MAX}](slot_t s, double) mutable {
                  if (!found && std::exchange(last, s) == s)

@@ -245,7 +245,7 @@ result<std::optional<std::set<text_row>>> session::keys_in(const changed_rows& c
     if (current->size() >= joined_keys_max) return std::nullopt;
     keys.insert(current->begin(), current->end());
     for (const auto some : values | std::views::chunk(values_of_a_search_max)) {
-      const auto stored = to_.keys_with(by.source_columns, {some.begin(), some.end()}, joined_keys_max);
+      const auto stored = to_.keys_with(by.source_columns, {std::from_range, some}, joined_keys_max);
       if (!stored) return stored.error();
       if (stored->size() >= joined_keys_max || keys.size() >= 2 * joined_keys_max) return std::nullopt;
       for (const auto& key : *stored)

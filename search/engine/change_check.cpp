@@ -171,11 +171,12 @@ void change_check::check_leaves(const query_node& n, bool negated) {
     else
       warn(text);
   }
+  if (!negated) return;
   if (n.implied && (n.text == "undefined" || n.text == "None"))
     doubt(n.text +
               " is read as null, but may be left by a variable without a value; write null if that is meant",
           n);
-  if (negated && is_empty_list(n))
+  if (is_empty_list(n))
     doubt("the list for " + quoted_key(n.children.front().field) + " is empty, so it excludes nothing", n);
 }
 

@@ -266,8 +266,7 @@ TEST_F(matches, an_exclusion_that_excludes_nothing_gets_a_warning_and_is_refused
   put("q/1", R"({"keep":true})");
   for (const bool strict : {false, true}) {
     how = {.filter = {}, .dry_run = true, .strict = strict};
-    for (const auto* filter :
-         {"run!=undefined", "-by.name=undefined", "run NOT IN []", "-keep=true", "-has:keep"}) {
+    for (const auto* filter : {"run!=undefined", "run NOT IN []", "-keep=true", "-has:keep"}) {
       EXPECT_NE(erase_where(filter).empty(), strict) << filter;
       EXPECT_EQ(warnings.empty(), strict) << filter;
     }

@@ -1,6 +1,7 @@
 #pragma once
 
-// A hash of a sequence of bytes, the same on every machine. Not cryptographic.
+// A hash of a sequence of bytes, the same on every machine. Stored names and files depend on it, so it cannot
+// change. Short texts that are alike often have the same value(): to tell texts apart, use base/hash.hpp.
 
 #include "base/ids.hpp"
 

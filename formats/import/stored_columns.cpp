@@ -1,6 +1,6 @@
 #include "formats/import/stored_columns.hpp"
 
-#include "base/fingerprint.hpp"
+#include "base/hash.hpp"
 #include "base/json_cursor.hpp"
 #include "base/rfc3339.hpp"
 #include "formats/import/dates.hpp"
@@ -210,9 +210,7 @@ stored_columns::stored_columns(std::vector<std::string> names) : names_(std::mov
 }
 
 std::uint64_t stored_columns::row_of(std::string_view key) {
-  fingerprint hash;
-  hash.bytes(without_zero_fraction(key));
-  return hash.value();
+  return hash_of_bytes(without_zero_fraction(key));
 }
 
 result<void> stored_columns::add_stored(const options& given) {

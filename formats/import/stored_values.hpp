@@ -2,7 +2,7 @@
 
 // How an import compares the records of a file with the stored ones.
 
-#include "base/fingerprint.hpp"
+#include "base/hash.hpp"
 #include "base/json_cursor.hpp"
 #include "command/query.hpp"
 
@@ -19,11 +19,8 @@ struct record_hashes {
 };
 
 inline record_hashes hashes_of(std::string_view key, std::string_view value) {
-  fingerprint hash;
-  hash.bytes(key);
-  const auto of_key = hash.value();
-  hash.bytes(value);
-  return {of_key, hash.value()};
+  const auto of_key = hash_of_bytes(key);
+  return {of_key, hash_of_bytes(value, of_key)};
 }
 
 /// Returns the value without the blanks around it if it is a valid JSON object, and else an empty view.

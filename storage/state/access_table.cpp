@@ -1,5 +1,6 @@
 #include "storage/state/access_table.hpp"
 
+#include "base/hash.hpp"
 #include "base/one_of.hpp"
 #include "command/limits.hpp"
 #include "command/query.hpp"
@@ -323,10 +324,7 @@ bool access_rights::has(permission p) const {
 
 party_id access_rights::party() const {
   if (!token) return party_id{user.value};
-  fingerprint print;
-  print.number(user.value);
-  print.bytes(token->claims.subject);
-  return party_id{print.value()};
+  return party_id{hash_of_bytes(token->claims.subject, user.value)};
 }
 
 const access_table::content& access_table::now() const {

@@ -6,6 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <set>
+
 namespace troupe::importer::import_sync_tests {
 namespace {
 
@@ -104,6 +106,17 @@ TEST_F(import_sync, keys_that_are_written_during_a_sync_are_not_deleted) {
   EXPECT_THAT(sync("id,v\n1,aa\n"), HasSubstr("1 unchanged, 1 deleted; 2 written meanwhile"));
   using testing::Key;
   EXPECT_THAT(keys_, ElementsAre(Key("p"), Key("p/1"), Key("p/2"), Key("p/3"), Key("p0")));
+}
+
+TEST(record_hashes, differ_for_keys_and_values_that_differ_only_in_their_last_digits) {
+  std::set<std::uint64_t> keys;
+  std::set<std::uint64_t> contents;
+  for (int number = 100; number < 1'000; ++number) {
+    keys.insert(hashes_of("film/" + std::to_string(number), "{}").key);
+    contents.insert(hashes_of("k", R"({"n":)" + std::to_string(number)).content);
+  }
+  EXPECT_EQ(keys.size(), 900U);
+  EXPECT_EQ(contents.size(), 900U);
 }
 
 TEST_F(import_sync, a_doubtful_file_changes_nothing_whatever_the_limit) {

@@ -53,7 +53,10 @@ result<std::vector<column>> columns_of(connection& db, relation_id id) {
              NOT a.attnotnull,
              CASE WHEN t.typcategory IN ('A', 'C') OR (t.typcategory = 'E' AND t.typtype = 'd') THEN ''
                   WHEN base.typname IN ('int2', 'int4', 'int8') THEN 'integer'
-                  WHEN base.typname = 'varchar' THEN 'text' ELSE base.typname::text END
+                  WHEN base.typname = 'varchar' THEN 'text' ELSE base.typname::text END,
+             base.typname IN ('citext', 'interval')
+               OR (base.typname IN ('numeric', 'bpchar') AND greatest(a.atttypmod, t.typtypmod) < 0)
+               OR EXISTS (SELECT FROM pg_collation WHERE oid = a.attcollation AND NOT collisdeterministic)
       FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
       JOIN pg_type base ON base.oid = CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END
       WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum)",
@@ -62,7 +65,8 @@ result<std::vector<column>> columns_of(connection& db, relation_id id) {
   std::vector<column> all;
   for (const auto& one : *rows)
     all.push_back({one[0], one[1], one[2] == "t", one[3] == "t", one[4] == "t",
-                   static_cast<std::uint32_t>(std::stoul(one[5])), one[6], one[7] == "t", one[8]});
+                   static_cast<std::uint32_t>(std::stoul(one[5])), one[6], one[7] == "t", one[8],
+                   one[9] == "t"});
   return all;
 }
 
@@ -123,12 +127,15 @@ result<std::optional<stream_obstacle>> obstacle_in(connection& db, const std::ve
                                 std::string{indexed_names} + R"( THEN 4 END AS kind
       FROM pg_class c LEFT JOIN pg_index i ON i.indrelid = c.oid AND i.indisvalid AND i.indimmediate
            AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident END
-      WHERE c.oid = ANY($1::oid[]) AND c.relkind IN ('r', 'p')) tables WHERE kind IS NOT NULL LIMIT 1)",
+      WHERE c.oid = ANY($1::oid[]) AND c.relkind IN ('r', 'p')) tables
+      WHERE kind IS NOT NULL ORDER BY kind, 1)",
                             {sql_array(ids), sql_array(columns)});
   if (!rows) return rows.error();
   if (rows->empty()) return std::nullopt;
-  const auto& one = rows->front();
-  return stream_obstacle{one[0], static_cast<stream_obstacle::kind>(std::stoi(one[1]))};
+  stream_obstacle first{{}, static_cast<stream_obstacle::kind>(std::stoi(rows->front()[1]))};
+  for (const auto& one : *rows)
+    if (one[1] == rows->front()[1]) first.tables.push_back(one[0]);
+  return first;
 }
 
 } // namespace troupe::follow::catalog

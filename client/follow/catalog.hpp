@@ -29,6 +29,7 @@ struct column {
   bool may_be_null = true;
   /// Types with the same one write a value in the same way. Empty: a list of values cannot be looked up.
   std::string family;
+  bool has_spellings = false; ///< Equal values may have different text forms, as with citext.
 };
 
 /// Takes a name exactly as it is, or else as SQL does.
@@ -44,7 +45,7 @@ result<std::vector<std::string>> key_columns_of(connection& db, relation_id id);
 result<bool> are_unique(connection& db, relation_id id, const std::vector<std::string>& columns);
 
 struct stream_obstacle {
-  std::string table;
+  std::vector<std::string> tables; ///< all that have it
   enum class kind : std::uint8_t {
     unlogged,
     partitioned_without_key,

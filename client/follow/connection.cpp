@@ -86,10 +86,10 @@ connection::connection(pg_conn* opened) : server_(opened, PQfinish), message_(nu
 
 result<connection> connection::open(const std::string& address, purpose use) {
   if (may_show_password(address))
-    return failure{
-        failure_kind::invalid,
-        "the database is named as in postgresql://user@host/name. In a password, write @ as %40, / as "
-        "%2F and % as %25, or put it into PGPASSWORD or ~/.pgpass"};
+    return failure{failure_kind::invalid,
+                   "the database is named as in postgresql://user@host/name, with only the parameters that "
+                   "libpq knows. In a password, write @ as %40, / as "
+                   "%2F and % as %25, or put it into PGPASSWORD or ~/.pgpass"};
   // The address may override the entries before it. They notice a server that has vanished.
   constexpr std::array names{"connect_timeout",
                              "keepalives_idle",

@@ -30,12 +30,13 @@ failure follower::run_session(std::optional<std::uint64_t>& reached) {
     awaited.emplace(take_lock(store_, name, {.ttl = lock_ttl}));
   }
   const auto& held = awaited ? *awaited : lock;
-  if (!held) return held.error();
+  if (!held) return with_needed_permissions(held.error(), given_.collection);
   lease_ = held->lease().id().value;
   auto source = checked_source::open(given_);
-  if (!source) return source.error();
+  // It could be followed at the start. So it is being restored or migrated, or the message says what to do.
+  if (!source) return {failure_kind::unavailable, source.error().detail};
   target to{store_, *held, given_.collection, user_.note};
-  if (auto opened = to.open(); !opened) return opened.error();
+  if (auto opened = to.open(); !opened) return with_needed_permissions(opened.error(), given_.collection);
   auto why = session{given_, user_, *source, to}.run();
   reached = to.stored().reached;
   return why;

@@ -16,7 +16,7 @@ public:
   follower(client::client& store, const options& given, const observer& user)
       : store_(store), given_(given), user_(user) {}
 
-  /// Returns only for a failure that does not pass by itself, or if a side cannot be reached at the start.
+  /// Returns only for a failure that does not pass by itself, or if a side cannot be used at the start.
   failure run();
   /// Gives up the lock, so that another follower need not wait for its end. Any thread may call it, just
   /// before the process exits.

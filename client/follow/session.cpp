@@ -1,9 +1,10 @@
 #include "client/follow/session.hpp"
 
-#include "base/fingerprint.hpp"
+#include "base/hash.hpp"
 #include "formats/import/fields.hpp"
 
 #include <absl/cleanup/cleanup.h>
+#include <absl/strings/str_cat.h>
 
 #include <ranges>
 #include <thread>
@@ -33,9 +34,7 @@ std::int64_t unix_ms_now() {
 }
 
 std::string mark_of(const std::string& text) {
-  fingerprint print;
-  print.bytes(text);
-  return print.digits();
+  return absl::StrCat(absl::Hex(hash_of_bytes(text), absl::kZeroPad16));
 }
 
 failure needs_max_deletes(const std::string& why, std::uint64_t count) {
@@ -60,11 +59,14 @@ result<checked_source> checked_source::open(const options& given) {
   auto run = check_server(*db);
   if (!run) return run.error();
   auto from = describe_source(*db, given);
-  if (!from) return from.error();
+  if (!from) return with_remains(*db, given, from.error());
   if (auto readable = source_rows{*db, *from}.check_privileges(); !readable) return readable.error();
   auto replication = open_replication(given, *db);
   if (!replication) return replication.error();
-  return checked_source{*std::move(db), *std::move(replication), *std::move(from), *std::move(run)};
+  auto system = replication->row("IDENTIFY_SYSTEM");
+  if (!system) return system.error();
+  return checked_source{*std::move(db),  *std::move(replication),  *std::move(from),
+                        *std::move(run), std::move(system->at(0)), std::move(system->at(1))};
 }
 
 session::session(const options& given, const observer& user, checked_source& source, target& to)
@@ -100,11 +102,13 @@ result<void> session::start() {
   const auto former = to_.stored();
   position_ = {.source = from.relation.name + " in " + source_.db.database(),
                .prefix = to_.prefix(),
+               .system = source_.system,
                .data_mark = mark_of(from.definition + source_.server_run)};
-  const bool is_own = former.source == position_.source && former.prefix == position_.prefix;
+  const bool has_same_name = former.source == position_.source;
+  const bool is_own = has_same_name && former.prefix == position_.prefix && former.system == position_.system;
+  const auto owner = former.source + (has_same_name ? " on another server" : "");
   if (!is_own)
-    if (auto harmless = check_foreign_records(former.prefix == position_.prefix ? former.source : "");
-        !harmless)
+    if (auto harmless = check_foreign_records(former.prefix == position_.prefix ? owner : ""); !harmless)
       return harmless;
   // Vectors end with their collection.
   const bool has_same_data = former.data_mark == position_.data_mark && to_.has_collection();
@@ -115,7 +119,7 @@ result<void> session::start() {
   auto publication = slot_.publish(from);
   if (!publication) return publication.error();
   publication_ = *std::move(publication);
-  position_.slot_mark = mark_of(publication_);
+  position_.slot_mark = mark_of(source_.timeline + ' ' + publication_);
   // A slot that is ahead of the position has dropped changes that a restored collection lacks.
   const bool has_all_changes = is_own && former.reached && *confirmed && **confirmed <= *former.reached &&
                                former.slot_mark == position_.slot_mark;
@@ -223,9 +227,7 @@ result<void> session::check_definition() {
   if (!now) return now.error();
   const auto publication = slot_.version_of_publication(*now);
   if (!publication) return publication.error();
-  if (now->definition == source_.from.definition && !publication->empty() &&
-      publication_.ends_with(*publication))
-    return {};
+  if (now->definition == source_.from.definition && *publication == publication_) return {};
   return failure{failure_kind::unavailable,
                  "the definition of " + now->relation.name + " or its publication has changed"};
 }
@@ -258,8 +260,9 @@ result<std::optional<std::set<text_row>>> session::keys_in(const changed_rows& c
 result<void> session::apply(const changed_rows& changes) {
   const auto keys = keys_in(changes);
   if (keys && !*keys) return comparison_due_ ? result<void>{} : compare_for_stream();
-  auto written = keys ? write_rows(**keys) : keys.error();
-  if (written || !source_.db.has_refused_data()) return written;
+  const auto is_complete = keys ? write_rows(**keys) : keys.error();
+  if (is_complete) return *is_complete || comparison_due_ ? result<void>{} : compare_for_stream();
+  if (!source_.db.has_refused_data()) return is_complete.error();
   // The stream has a value that the column's type lacks by now, such as the former label of an enum.
   comparison_due_ = comparison_due_.value_or(collector_->received());
   return {};
@@ -270,7 +273,7 @@ result<void> session::compare_for_stream() {
   return compare_all([this](const differences&) { return check_definition(); });
 }
 
-result<void> session::write_rows(const std::set<text_row>& keys) {
+result<bool> session::write_rows(const std::set<text_row>& keys) {
   std::set<std::string> found;
   auto written = rows_.read_keys(keys, [&](const record& row) -> result<void> {
     if (!found.insert(row.key).second) return rows_.repeated_key(row.key);
@@ -278,10 +281,16 @@ result<void> session::write_rows(const std::set<text_row>& keys) {
     auto operations = to_.operations_for(row);
     return operations ? to_.put(*std::move(operations)) : operations.error();
   });
-  for (const auto& values : keys)
-    if (const auto key = source_.from.key.key_of(values); written && !found.contains(key))
-      written = to_.erase(to_.prefix() + key);
-  return written;
+  if (!written) return written.error();
+  const bool has_spellings = std::ranges::any_of(source_.from.joins, &join::has_spellings);
+  for (const auto& values : keys) {
+    const auto key = source_.from.key.key_of(values);
+    if (found.contains(key)) continue;
+    if (has_spellings)
+      if (const auto is_stored = to_.has(key); !is_stored || !*is_stored) return is_stored;
+    if (auto erased = to_.erase(to_.prefix() + key); !erased) return erased.error();
+  }
+  return true;
 }
 
 comparison session::new_comparison() {

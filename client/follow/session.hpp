@@ -15,6 +15,8 @@ struct checked_source {
   connection replication;
   source from;
   std::string server_run; ///< from check_server()
+  std::string system;     ///< identifies the server, together with its standbys and the copies of its files
+  std::string timeline;
 
   /// Changes nothing.
   static result<checked_source> open(const options& given);
@@ -44,7 +46,8 @@ private:
   result<void> wait_until_visible(const std::set<std::uint32_t>& transactions);
   /// Returns the keys of the rows that the changes concern, or nothing if comparing all of them is better.
   result<std::optional<std::set<text_row>>> keys_in(const changed_rows& changes);
-  result<void> write_rows(const std::set<text_row>& keys);
+  /// Returns false if a record may have to be deleted whose key is spelt otherwise.
+  result<bool> write_rows(const std::set<text_row>& keys);
   result<void> compare_all(const comparison::guard& allows);
   /// Is for changes that may concern any row.
   result<void> compare_for_stream();

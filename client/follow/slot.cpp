@@ -59,6 +59,17 @@ result<std::string> check_server(connection& db) {
   return one[3] + one[4];
 }
 
+failure with_remains(connection& db, const options& given, failure why) {
+  const auto name = slot_name(given, db.database());
+  if (const auto published = db.rows("SELECT 1 FROM pg_publication WHERE pubname = $1", {name});
+      published && !published->empty())
+    why.detail = "until this is mended, or --remove drops the slot and the publication " + name +
+                 ", PostgreSQL keeps its write-ahead log, and refuses to update a followed table without a "
+                 "replica identity: " +
+                 why.detail;
+  return why;
+}
+
 result<connection> open_replication(const options& given, connection& db) {
   auto opened = connection::open(given.address, connection::purpose::replication);
   if (opened) return opened;
@@ -76,12 +87,12 @@ result<std::optional<text_row>> slot::find() {
   if (!rows) return rows.error();
   if (rows->empty()) return std::nullopt;
   const auto& one = rows->front();
-  const std::string advice = "; a follower for another collection or cluster needs a --slot of its own";
+  const std::string advice = "a follower for another collection or cluster needs a --slot of its own";
   if (one[1] != db_.database())
-    return failure{failure_kind::invalid, "the slot " + name_ + " belongs to another database" + advice};
+    return failure{failure_kind::invalid, "the slot " + name_ + " belongs to another database; " + advice};
   if (!one[0].empty())
-    return failure{failure_kind::unavailable,
-                   "the slot " + name_ + " is in use by PostgreSQL's process " + one[0] + advice};
+    return failure{failure_kind::unavailable, "the slot " + name_ + " is in use by PostgreSQL's process " +
+                                                  one[0] + ". Stop the follower that uses it; " + advice};
   return one;
 }
 
@@ -116,6 +127,16 @@ result<std::string> slot::version_of_publication(const source& from) {
   return rows->empty() ? "" : absl::StrJoin(rows->front(), " ");
 }
 
+failure slot::with_privilege_to(const std::string& statements, failure why) {
+  const auto may_create = db_.row("SELECT has_database_privilege(current_database(), 'CREATE')");
+  if (!may_create) return may_create.error();
+  why.detail += may_create->front() == "t"
+                    ? ". As the owner of the tables, run: " + statements
+                    : ". Run: GRANT CREATE ON DATABASE " + sql_name(db_.database()) + " TO " +
+                          sql_name(db_.user()) + "; or, as an administrator: " + statements;
+  return why;
+}
+
 result<std::string> slot::publish(const source& from) {
   auto version = version_of_publication(from);
   if (version && version->empty()) {
@@ -127,17 +148,12 @@ result<std::string> slot::publish(const source& from) {
     const auto statements = "DROP PUBLICATION IF EXISTS " + name_ + "; CREATE PUBLICATION " + name_ +
                             " FOR TABLE " + absl::StrJoin(tables, ", ") + options;
     if (auto made = db_.run(statements); !made) {
-      auto why = made.error();
-      if (why.kind == failure_kind::forbidden)
-        why.detail += ". As the owner of the tables, run: " + statements;
-      return why;
+      return made.error().kind == failure_kind::forbidden ? with_privilege_to(statements, made.error())
+                                                          : made.error();
     }
     version = version_of_publication(from);
   }
-  if (!version) return version.error();
-  const auto system = replication_.row("IDENTIFY_SYSTEM");
-  if (!system) return system.error();
-  return absl::StrCat(system->at(0), " ", system->at(1), " ", *version);
+  return version;
 }
 
 result<log_position> slot::renew() {

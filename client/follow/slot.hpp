@@ -15,6 +15,10 @@ std::string slot_name(const options& given, const std::string& database);
 /// were visible, or have been restored.
 result<std::string> check_server(connection& db);
 
+/// Adds to the refusal of a source how an earlier follower's slot and publication, if there are any, burden
+/// the database meanwhile.
+failure with_remains(connection& db, const options& given, failure why);
+
 /// Opens the second connection. If the role lacks the privilege, the failure says how to grant it.
 result<connection> open_replication(const options& given, connection& db);
 
@@ -28,10 +32,10 @@ public:
   /// Returns the position up to which its changes were confirmed, or nothing if it is missing or has lost
   /// them. Fails while another follower uses it.
   result<std::optional<log_position>> confirmed();
-  /// Makes the publication have exactly the tables of the source. Returns a text that changes whenever the
-  /// slot may have missed some of their changes: with the publication, and with the server's timeline.
+  /// Makes the publication have exactly the tables of the source. Returns a text that changes with the
+  /// publication, so whenever the slot may have missed some of their changes on this timeline.
   result<std::string> publish(const source& from);
-  /// Returns the end of that text, which is empty unless the publication is as it has to be.
+  /// Returns that text, which is empty unless the publication is as it has to be.
   result<std::string> version_of_publication(const source& from);
   /// Drops the slot if it exists, and creates it. On return, all commits that it will not report are visible.
   /// That takes until the transactions that are writing have ended.
@@ -44,6 +48,8 @@ public:
 private:
   /// Returns its row of pg_replication_slots, if it has one. Fails if it is in use.
   result<std::optional<text_row>> find();
+  /// Adds to the refusal of the statements that create the publication how to get past it.
+  failure with_privilege_to(const std::string& statements, failure why);
 
   connection& db_;
   connection& replication_;

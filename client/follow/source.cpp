@@ -1,8 +1,10 @@
 #include "client/follow/source.hpp"
 
+#include "client/follow/view_check.hpp"
 #include "formats/import/fields.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 
 #include <algorithm>
@@ -29,30 +31,34 @@ result<catalog::column> column_named(const std::vector<catalog::column>& all, co
 }
 
 failure refusal_for(const catalog::stream_obstacle& obstacle, const std::vector<std::string>& columns) {
-  const auto alter = "ALTER TABLE " + obstacle.table;
+  const auto& table = obstacle.tables.front();
+  const auto alter = [&](const char* how) {
+    return absl::StrJoin(obstacle.tables, "; ", [&](std::string* out, const auto& one) {
+      absl::StrAppend(out, "ALTER TABLE ", one, " ", how);
+    });
+  };
   switch (obstacle.is) {
   case catalog::stream_obstacle::kind::unlogged:
-    return unfit_source(obstacle.table + " is not in the write-ahead log. Run: " + alter + " SET LOGGED");
+    return unfit_source(table + " is not in the write-ahead log. Run: " + alter("SET LOGGED"));
   case catalog::stream_obstacle::kind::no_identity:
     return unfit_source(
-        obstacle.table + " has no replica identity, so a publication would make its updates fail. " +
-        "Give it a primary key that is not deferrable, or run: " + alter + " REPLICA IDENTITY FULL");
+        table + " has no replica identity, so a publication would make its updates fail. " +
+        "Give it a primary key that is not deferrable, or run: " + alter("REPLICA IDENTITY FULL"));
   case catalog::stream_obstacle::kind::partitioned_without_key:
     return unfit_source(
-        obstacle.table +
+        table +
         " has no primary key, so a publication would make the updates of a new partition fail. Run: " +
-        alter + " ADD PRIMARY KEY (...)");
+        alter("ADD PRIMARY KEY (...)"));
   case catalog::stream_obstacle::kind::virtual_column:
     return unfit_source(
-        obstacle.table +
-        " has a virtual column and REPLICA IDENTITY FULL, so in a publication its updates fail. " +
-        "With a unique index that has the columns of the key or the join, run: " + alter +
-        " REPLICA IDENTITY USING INDEX ...");
+        table + " has a virtual column and REPLICA IDENTITY FULL, so in a publication its updates fail. " +
+        "With a unique index that has the columns of the key or the join, run: " +
+        alter("REPLICA IDENTITY USING INDEX ..."));
   case catalog::stream_obstacle::kind::column_outside_identity: break;
   }
-  return unfit_source("the replica identity of " + obstacle.table + " does not have " +
+  return unfit_source("the replica identity of " + table + " does not have " +
                       importer::listed_names(columns) +
-                      ", so its deletions could not be followed. Run: " + alter + " REPLICA IDENTITY FULL");
+                      ", so its deletions could not be followed. Run: " + alter("REPLICA IDENTITY FULL"));
 }
 
 class source_description {
@@ -150,16 +156,19 @@ private:
       if (auto added = add_join(text); !added) return added;
     const auto used = catalog::read_by(db_, out_.relation.id);
     if (!used) return used.error();
+    std::vector<std::string> missed;
     for (const auto& one : *used) {
       out_.definition += one.version;
       if (one.is == relation_kind::view || joined_.contains(one.id)) continue;
       if (!one.is_table()) return no_changes_of(one);
-      return unfit_source(
-          "the view reads " + one.name + ", whose changes would be missed. Add --join " + one.name +
-          ":COLUMN=VIEW_COLUMN for a column that tells which rows of the view a row concerns, " +
-          "or --join '" + one.name + ":*' to compare all records after each of its changes");
+      missed.push_back(one.name);
     }
-    return {};
+    if (missed.empty()) return check_view(db_, out_, *used);
+    return unfit_source(
+        "the view reads " + absl::StrJoin(missed, ", ") + ", whose changes would be missed. Add --join " +
+        missed.front() +
+        ":COLUMN=VIEW_COLUMN for a column that tells which rows of the view a row concerns, " +
+        "or --join '" + missed.front() + ":*' to compare all records after each of its changes");
   }
 
   /// Reads TABLE:COLUMN=VIEW_COLUMN,... or TABLE:*.
@@ -185,7 +194,7 @@ private:
 
   result<void> add_join(const catalog::relation& table, const std::vector<std::string>& own,
                         const std::vector<std::string>& of_source) {
-    join made{.table = table.name, .members = {}, .own_columns = {}, .source_columns = {}};
+    join made{.table = table.name, .id = table.id, .members = {}, .own_columns = {}, .source_columns = {}};
     const auto is_joined = [&](const std::string& name) { return std::ranges::contains(of_source, name); };
     made.gives_keys = std::ranges::all_of(out_.key.columns(), is_joined);
     const auto table_columns = catalog::columns_of(db_, table.id);
@@ -208,6 +217,14 @@ private:
         return unfit_source("--join: " + in_quotes(name) +
                             " is not the whole key, so it has to be a number, a text " +
                             "or a UUID, and among the stored columns");
+      const bool is_padded = to->family == "numeric" || to->family == "bpchar";
+      if (is_view() && (from->has_spellings || to->has_spellings || (is_padded && from->type != to->type))) {
+        // That search compares numbers by their values, but texts by their bytes.
+        if (!made.gives_keys && to->is_text)
+          return unfit_source("--join: equal values of " + in_quotes(name) +
+                              " may be spelt differently; write --join '" + table.name + ":*'");
+        made.has_spellings = made.gives_keys;
+      }
       made.own_columns.push_back(own_name);
       made.source_columns.push_back(*to);
     }

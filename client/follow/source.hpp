@@ -13,11 +13,13 @@ namespace troupe::follow {
 /// Says which rows of the source a changed row of a table concerns: those that have its `own_columns` in
 /// their `source_columns`. Without any columns, it may concern all of them.
 struct join {
-  std::string table;             ///< as SQL takes it
+  std::string table; ///< as SQL takes it
+  relation_id id = 0;
   std::set<relation_id> members; ///< that table, or its partitions: those whose changes are in the stream
   std::vector<std::string> own_columns;
   std::vector<catalog::column> source_columns;
-  bool gives_keys = false; ///< The source columns are those of the key, in their order.
+  bool gives_keys = false;    ///< The source columns are those of the key, in their order.
+  bool has_spellings = false; ///< Equal values may be spelt differently on the two sides, as with citext.
 };
 
 struct source {

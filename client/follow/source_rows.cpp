@@ -33,14 +33,22 @@ result<void> source_rows::check_privileges() {
   auto tried = db_.run(records_query_ + " LIMIT 0");
   if (tried || tried.error().kind != failure_kind::forbidden) return tried;
   const auto role = sql_name(db_.user());
-  const auto may_select =
-      db_.row("SELECT has_table_privilege($1::oid, 'SELECT')", {std::to_string(from_.relation.id)});
-  if (!may_select) return may_select.error();
-  return failure{failure_kind::forbidden,
-                 tried.error().detail +
-                     (may_select->front() == "t"
-                          ? ". If a policy hides rows, run: ALTER ROLE " + role + " BYPASSRLS"
-                          : ". Run: GRANT SELECT ON " + from_.relation.name + " TO " + role)};
+  // The policies under a view apply to its owner.
+  const auto facts = db_.row(R"(
+      SELECT has_table_privilege(oid, 'SELECT'),
+             CASE WHEN relkind = 'v' AND NOT EXISTS (
+                    SELECT FROM pg_options_to_table(reloptions)
+                    WHERE CASE option_name WHEN 'security_invoker' THEN option_value::bool END)
+                  THEN pg_get_userbyid(relowner) ELSE current_user END
+      FROM pg_class WHERE oid = $1)",
+                             {std::to_string(from_.relation.id)});
+  if (!facts) return facts.error();
+  return failure{
+      failure_kind::forbidden,
+      tried.error().detail +
+          (facts->front() == "t"
+               ? ". If a policy hides rows, run: ALTER ROLE " + sql_name(facts->back()) + " BYPASSRLS"
+               : ". Run: GRANT SELECT ON " + from_.relation.name + " TO " + role)};
 }
 
 failure source_rows::repeated_key(const std::string& key) const {

@@ -19,7 +19,8 @@ namespace {
 std::string json_of(const position& p) {
   return net::json_object([&](net::json_writer& out) {
     out.add("source", p.source).add("position", p.reached).add("lag_ms", p.lag_ms).add("at", p.at_unix_ms);
-    out.add("prefix", p.prefix).add("slot_mark", p.slot_mark).add("data_mark", p.data_mark);
+    out.add("prefix", p.prefix).add("system", p.system);
+    out.add("slot_mark", p.slot_mark).add("data_mark", p.data_mark);
   });
 }
 
@@ -30,6 +31,7 @@ std::optional<position> position_in(std::string_view json) {
   if (!text("source") || !text("prefix") || !text("slot_mark") || !text("data_mark")) return std::nullopt;
   return position{.source = *text("source"),
                   .prefix = *text("prefix"),
+                  .system = text("system").value_or(""),
                   .reached = net::parse_u64(net::json_member(json, "position")),
                   .slot_mark = *text("slot_mark"),
                   .data_mark = *text("data_mark")};
@@ -51,6 +53,15 @@ std::optional<std::vector<float>> floats_in(std::string_view text) {
 
 std::string position_key(const std::string& collection) {
   return "follow/" + collection;
+}
+
+failure with_needed_permissions(failure why, const std::string& collection) {
+  const auto key = position_key(collection);
+  if (why.kind == failure_kind::forbidden)
+    why.detail += ". An administrator has to create the collection " + collection +
+                  ", and the follower has to read and write its prefix, " + quoted_key(key) + " and " +
+                  quoted_key("lock/" + key + '/');
+  return why;
 }
 
 target::target(client::client& store, const client::held_lock& lock, std::string collection,
@@ -99,7 +110,7 @@ result<void> target::prepare(bool has_vectors, const std::function<result<std::u
                        collection_ + " --client-vectors DIMENSION"};
   if (exists_) return {};
   const auto made = store_.put_collection(collection_, {.prefix = prefix_, .model = model_});
-  if (!made) return made.error();
+  if (!made) return with_needed_permissions(made.error(), collection_);
   exists_ = true;
   return {};
 }
@@ -173,6 +184,12 @@ result<void> target::store(position reached) {
   position_revision_ = last_written_;
   stored_ = std::move(reached);
   return {};
+}
+
+result<bool> target::has(const std::string& key) {
+  const auto read = store_.get(prefix_ + key);
+  if (!read) return read.error();
+  return read->found.has_value();
 }
 
 result<void> target::each_stored(bool keys_only,

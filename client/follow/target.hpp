@@ -12,11 +12,15 @@ namespace troupe::follow {
 
 /// Returns the key with the position of a collection's follower. It is also the name of its lock.
 std::string position_key(const std::string& collection);
+/// Adds to a refusal of the cluster's access control what a follower needs. Returns other failures as they
+/// are.
+failure with_needed_permissions(failure why, const std::string& collection);
 
 /// The value of that key.
 struct position {
   std::string source;      ///< the database and its table; empty: the collection has never been followed
   std::string prefix = {}; ///< of the records
+  std::string system = {}; ///< the system identifier of the server
   /// The records are at least as new as all commits before it. None: they have yet to be compared.
   std::optional<log_position> reached = {};
   std::int64_t lag_ms = 0;
@@ -53,6 +57,8 @@ public:
   /// Writes the position, in one transaction with the last batch.
   result<void> store(position reached);
 
+  /// Returns whether there is a record with this key, which lacks the prefix.
+  result<bool> has(const std::string& key);
   /// Calls use(item, its client's vectors) for each key of the collection.
   result<void> each_stored(bool keys_only,
                            const std::function<result<void>(const key_value&, std::string_view)>& use);

@@ -57,7 +57,7 @@ protected:
     collector.add(stream::row_change{7, {{id, old_ticket}, {id, new_ticket}}});
   }
 
-  std::vector<join> joins{{"comments", {7}, {"ticket"}, {}, true}};
+  std::vector<join> joins{{"comments", 7, {7}, {"ticket"}, {}, true}};
   change_collector collector{joins, 100};
 };
 

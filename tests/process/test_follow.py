@@ -16,7 +16,7 @@ DESK = """
     CREATE TABLE comments (id int PRIMARY KEY, ticket int, body text);
     ALTER TABLE comments REPLICA IDENTITY FULL;
     CREATE VIEW threads AS
-      SELECT t.id, t.agent, a.name, ARRAY(SELECT body FROM comments WHERE ticket = t.id ORDER BY id) AS comments
+      SELECT t.id, t.agent, a.name, ARRAY(SELECT body FROM comments WHERE ticket = t.id ORDER BY id LIMIT 9) AS comments
       FROM tickets t JOIN agents a ON a.id = t.agent;
     INSERT INTO agents VALUES (1, 'first'), (2, 'second');
     INSERT INTO tickets VALUES (1, 1), (2, 1), (3, 2);
@@ -97,6 +97,16 @@ def test_a_view_is_updated_by_the_changes_of_each_joined_table(followed, of_agen
                    "DELETE FROM agents WHERE id = 1", "INSERT INTO agents VALUES (1, 'back')"):
         followed.sql(change)
         followed.assert_equal("threads")
+
+
+def test_a_record_leaves_a_view_by_a_change_that_spells_its_key_otherwise(followed):
+    followed.sql("""CREATE TABLE a (id numeric PRIMARY KEY); CREATE TABLE b (a numeric PRIMARY KEY);
+                    INSERT INTO a VALUES (1), (2); INSERT INTO b VALUES (1.0), (2.0);
+                    CREATE VIEW v AS SELECT id FROM a JOIN b ON b.a = a.id""")
+    followed.start("v", "--key", "{id}", "--join", "a:id=id", "--join", "b:a=id")
+    followed.assert_equal("v")
+    followed.sql("DELETE FROM b WHERE a = 1")
+    followed.assert_equal("v")
 
 
 def test_a_table_with_a_generated_column_in_its_replica_identity_can_still_be_updated(followed):

@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from support.access import manage, new_user, start_with_access_control
 from support.cli import INVALID, Cli
 from support.followers import Followed
 from support.postgres import Postgres
@@ -10,6 +11,7 @@ from support.postgres import Postgres
 TABLE = "CREATE TABLE t (id int PRIMARY KEY, a int);"
 VIEW = TABLE + """CREATE TABLE c (id int PRIMARY KEY, t int);
                   CREATE VIEW v AS SELECT id, (SELECT count(*) FROM c WHERE c.t = t.id) FROM t;"""
+BY_KEY = ["v", "--key", "{id}", "--join", "t:id=id"]
 
 
 @pytest.mark.parametrize("schema, arguments, says", [
@@ -25,8 +27,17 @@ VIEW = TABLE + """CREATE TABLE c (id int PRIMARY KEY, t int);
     (TABLE, ["t", "--columns", "id,b"], 'has no column "b"'),
     (TABLE + "CREATE MATERIALIZED VIEW m AS TABLE t", ["m", "--key", "{id}"], "neither a table nor a plain view"),
     (TABLE + "CREATE VIEW v AS SELECT id::text FROM t", ["v", "--key", "{id}", "--join", "t:id=id"], "of one type"),
-    (VIEW, ["v", "--key", "{id}", "--join", "t:id=id"], "Add --join public.c:COLUMN=VIEW_COLUMN"),
-    (VIEW, ["v", "--key", "{id}", "--join", "t:id=id", "--join", "c:t=id"], "ALTER TABLE c REPLICA IDENTITY FULL"),
+    (VIEW, BY_KEY, "Add --join public.c:COLUMN=VIEW_COLUMN"),
+    (VIEW, [*BY_KEY, "--join", "c:t=id"], "ALTER TABLE c REPLICA IDENTITY FULL"),
+    (VIEW, [*BY_KEY, "--join", "c:id=id"], "the view does not use that column"),
+    (VIEW + "ALTER TABLE c ADD FOREIGN KEY (t) REFERENCES t", [*BY_KEY, "--join", "c:id=id"], "its foreign key"),
+    (TABLE + "CREATE VIEW v AS SELECT t.id, boss.a FROM t JOIN t boss ON boss.id = t.a", BY_KEY, "in 2 places"),
+    (TABLE + "CREATE VIEW v AS SELECT id, rank() OVER (ORDER BY a) FROM t", BY_KEY, "a window function or LIMIT"),
+    (TABLE + "CREATE VIEW v AS SELECT id FROM t ORDER BY a LIMIT 3", BY_KEY, "a window function or LIMIT"),
+    (TABLE + "CREATE VIEW v AS SELECT id FROM t WHERE to_timestamp(a) < now()", BY_KEY, "time passes"),
+    (TABLE + "CREATE VIEW v AS SELECT id, current_date - a AS day FROM t", BY_KEY, "time passes"),
+    (TABLE + """CREATE FUNCTION f(int) RETURNS bigint LANGUAGE sql AS 'SELECT count(*) FROM t';
+                CREATE VIEW v AS SELECT id, f(a) FROM t""", BY_KEY, "ALTER FUNCTION f(integer) IMMUTABLE"),
 ])
 def test_a_source_that_cannot_be_followed_is_refused_before_anything_is_created(followed, schema, arguments, says):
     followed.sql(schema)
@@ -39,15 +50,29 @@ def test_each_missing_privilege_is_mended_by_the_statement_that_its_refusal_name
                             CREATE ROLE app LOGIN PASSWORD 'sesame'""")
     as_app = {"user": "app", "environment": {"PGPASSWORD": "sesame"}}
     mended = []
-    for _ in range(4):
+    for _ in range(5):
         said = followed.refusal("t", **as_app)
-        mended.append(re.search(r"[Rr]un: (.*?)(; on Amazon.*)?$", said.strip())[1])
+        mended.append(re.search(r"[Rr]un: (.*?)(; on Amazon.*|; or, as .*)?$", said.strip())[1])
         followed.sql(mended[-1])
     assert {one.split(" troupe_")[0] for one in mended} == {
         'ALTER ROLE "app" BYPASSRLS', 'GRANT SELECT ON public.t TO "app"', 'ALTER ROLE "app" REPLICATION',
-        "DROP PUBLICATION IF EXISTS"}
+        f'GRANT CREATE ON DATABASE "{followed.database}" TO "app"', "DROP PUBLICATION IF EXISTS"}
     followed.start("t", **as_app)
     followed.assert_equal("t")
+
+
+def test_the_permissions_that_a_refusal_names_are_enough_under_access_control(postgres, make_cluster):
+    cluster = start_with_access_control(make_cluster(size=1))
+    manage(cluster, "PUT /v1/collections/t", {"prefix": "t/"})
+    with Followed(postgres, cluster) as followed:
+        followed.sql(TABLE + "INSERT INTO t VALUES (1, 1)")
+
+        def as_user_of(*prefixes):
+            return {"environment": {"TROUPE_TOKEN": new_user(cluster, read=prefixes, write=prefixes)["token"]}}
+
+        named = re.findall(r'"([^"]+)"', followed.refusal("t", **as_user_of("t/")).split("its prefix")[1])
+        followed.start("t", **as_user_of("t/", *named))
+        followed.assert_equal("t")
 
 
 def test_a_wrong_wal_level_is_named_with_its_statement(make_cluster):
@@ -86,3 +111,16 @@ def test_records_that_no_follower_has_written_are_not_replaced(followed):
     followed.db.set("t/1", "mine")
     assert "were not written by a follower" in followed.refusal("t")
     assert (followed.own_objects(), followed.records("t")) == ([], {"1": "mine"})
+
+
+def test_a_table_of_the_same_name_on_another_server_does_not_replace_the_records(followed):
+    followed.sql(TABLE + "INSERT INTO t VALUES (1, 1)")
+    follower = followed.start("t")
+    followed.assert_equal("t")
+    follower.terminate()
+    with Postgres() as staging:
+        staging.sql(f"CREATE DATABASE {followed.database}")
+        followed.postgres = staging
+        followed.sql(TABLE + "INSERT INTO t VALUES (1, 2)")
+        assert "on another server" in followed.refusal("t")
+    assert followed.records("t") == {"1": {"id": 1, "a": 1}}

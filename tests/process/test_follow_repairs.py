@@ -90,6 +90,16 @@ def test_changes_of_a_detached_partition_and_renamed_labels_are_repaired(followe
     copy_and_stop(followed)
 
 
+def test_a_follower_waits_while_its_table_is_restored_from_a_dump(copied):
+    follower = copied.start("products")
+    copied.assert_equal("products")
+    copied.sql("ALTER TABLE products DROP CONSTRAINT products_pkey")
+    copied.wait_said(follower, "refuses to update")
+    copied.sql("DROP TABLE products; CREATE TABLE products AS SELECT generate_series(2, 10) AS id")
+    copied.sql("ALTER TABLE products ADD PRIMARY KEY (id)")
+    copied.wait_equal("products")
+
+
 def test_a_collection_that_has_got_another_prefix_is_copied_again(copied):
     copied.db.put_collection("products", prefix="goods/")
     copied.sql("CREATE TABLE other ()")

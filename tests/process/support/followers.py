@@ -20,7 +20,7 @@ class Followed:
         self.postgres, self.cluster = postgres, cluster
         self.database = f"shop{next(_numbers)}"
         self.cli = Cli(peers(cluster))
-        self.db = DatabaseClient(nodes=cluster.addresses, timeout=30)
+        self.db = DatabaseClient(nodes=cluster.addresses, timeout=30, token=cluster.token)
         self.followers = []
 
     def __enter__(self):

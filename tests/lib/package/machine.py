@@ -61,7 +61,7 @@ class Machine:
         names = sorted({package.name.split("_")[0]: f"/packages/{package.name}" for package in packages}.values())
         in_root = ["chroot", self.root, *ENVIRONMENT]
         call([*in_root, "apt-get", "update"], "apt-get update")
-        call([*in_root, "apt-get", "install", "--yes", "--no-install-recommends", "--download-only", *names], "downloading the dependencies")
+        call([*in_root, "apt-get", "install", "--yes", "--no-install-recommends", "--download-only", *names, "postgresql"], "downloading the dependencies")
         with open(self.log_path, "wb") as log:
             self.nspawn = subprocess.Popen(["systemd-nspawn", "--quiet", "--register=no", "--keep-unit", "--private-network", "--boot",
                                             "--console=read-only", f"--directory={self.root}"],

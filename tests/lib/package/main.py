@@ -62,9 +62,9 @@ def packages_in(folder):
     return {file.name.split("_")[0]: file.resolve() for file in folder.glob("*.deb")}
 
 
-def commands_of(heading):
-    """The first block of commands in this section of docs/operate/install.md."""
-    section = (CHECKOUT / "docs/operate/install.md").read_text().split(f"# {heading}\n")[1]
+def commands_of(heading, page="docs/operate/install.md"):
+    """The first block of commands in this section of a page."""
+    section = (CHECKOUT / page).read_text().split(f"# {heading}\n")[1]
     return re.search(r"(?ms)^```sh\n(.*?)^```$", section)[1]
 
 
@@ -108,7 +108,7 @@ class OnMachine:
         assert "administrator" in self.machine.output(f"head -n 1 {CONFIG}")
 
     def unit(self):
-        said = self.machine.output("systemd-analyze verify --man=no troupe.service")
+        said = self.machine.output("systemd-analyze verify --man=no troupe.service troupe-follow@any.service")
         assert said.strip() == "", said
 
     def clients_and_model(self):
@@ -119,6 +119,22 @@ class OnMachine:
         assert self.machine.output(f'python3 -c "{program}"') == "hello\n"
         assert "help" in self.machine.output("troupe search --mode semantic --wait-vectors --limit 1 'I forgot my login credentials'")
         assert "all-MiniLM-L6-v2" in self.machine.output("troupe status")
+
+    def follower(self):
+        """Follows a table as docs/guides/postgres.md says it under "Run it as a service"."""
+        self.machine.output("apt-get install --yes --no-install-recommends postgresql", timeout=300)
+        psql = "cd / && runuser --user postgres -- psql --set ON_ERROR_STOP=1"
+        self.machine.output(f"""{psql} -c "CREATE ROLE app LOGIN REPLICATION PASSWORD 'sesame'" \
+                                -c "CREATE DATABASE shop OWNER app" -c "ALTER SYSTEM SET wal_level = logical" """)
+        self.machine.output("systemctl restart postgresql@15-main")
+        self.machine.output(f"{psql} shop -c 'SET ROLE app; CREATE TABLE products (id int PRIMARY KEY)'")
+        commands = commands_of("Run it as a service", "docs/guides/postgres.md")
+        self.machine.output('set -e; sudo() { "$@"; }\n' + commands.replace("@db", "@localhost").replace("…", "sesame"))
+        self.machine.output(f"{psql} shop -c 'INSERT INTO products VALUES (1)'")
+        wait_until(lambda: self.machine.succeeds("troupe get products/1"), 60,
+                   lambda: f"the row is copied:\n{self.machine.output('journalctl --unit=troupe-follow@products')}")
+        self.machine.output("systemctl disable --now troupe-follow@products")
+        self.machine.output("rm /etc/troupe/follow-products.env && systemctl stop postgresql@15-main")
 
     def failures(self):
         """The service is started again after it was killed, and not after it has refused its configuration."""
@@ -163,7 +179,7 @@ class OnMachine:
         self.machine.output(f"systemctl stop n2 n3 && mv /root/cluster.toml {CONFIG} && mv /root/troupe /etc/default && rm /etc/troupe/*.pem && systemctl restart troupe")
 
     def steps(self):
-        return [self.lint, self.install, self.upgrade, self.unit, self.clients_and_model, self.failures, self.log_rotation, self.three_nodes, self.several_machines,
+        return [self.lint, self.install, self.upgrade, self.unit, self.clients_and_model, self.follower, self.failures, self.log_rotation, self.three_nodes, self.several_machines,
                 self.remove_and_purge, self.service_from_the_archive]
 
     def remove_and_purge(self):
@@ -174,7 +190,7 @@ class OnMachine:
         assert self.machine.output("troupe get greeting") == "hello", "what was removed comes back with its data"
         self.machine.output("apt-get purge --yes troupe")
         left = self.machine.output("find / -xdev -name '*troupe*' -not -path '/packages/*' -not -path '/proc/*' -not -path '*/python3/*' -not -path '*python3-troupe*' "
-                                   "-not -path '*troupe-model-*' -not -path '/usr/share/troupe*' -not -path '/tmp/*'")
+                                   "-not -path '/var/lib/postgresql/*' -not -path '*troupe-model-*' -not -path '/usr/share/troupe*' -not -path '/tmp/*'")
         assert left.strip() == "", left
 
     def service_from_the_archive(self):
@@ -210,6 +226,7 @@ def containers(packages):
         assert "unauthenticated" in call(put, "a put without the token")
         call([*put, "--fail", "--header", f"Authorization: Bearer {token}"], "a put with the token")
         assert services.execute("alone", "troupe", "get", "k").stdout == "v"
+        assert "socket" in services.execute("alone", "troupe", "follow", "host=/absent", "--table", "t").stderr
         piped = services.execute("n1", "sh", "-c", "troupe backup - | troupe backups verify -")
         assert piped.returncode == 0, piped
         status = services.execute("n1", "troupe", "status")

@@ -83,9 +83,13 @@ std::optional<json_number> parse_json_number(std::string_view text) {
 }
 
 std::string to_text(json_number number) {
-  const auto value = wide{number.nearest} + number.beyond;
   const auto size = std::fabs(number.nearest);
-  if (std::trunc(value) == value) {
+  if (size < 0x1p53) {
+    if (const auto whole = static_cast<std::int64_t>(number.nearest);
+        static_cast<double>(whole) == number.nearest)
+      return shortest(whole);
+  } else {
+    const auto value = wide{number.nearest} + number.beyond;
     if (value >= 0 && value <= wide{std::numeric_limits<std::uint64_t>::max()})
       return shortest(static_cast<std::uint64_t>(value));
     if (value < 0 && value >= wide{std::numeric_limits<std::int64_t>::min()})

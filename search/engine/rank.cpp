@@ -189,6 +189,9 @@ result<void> add_facets(std::span<const search_plan> plans, std::span<counted_sl
     auto counts = count_facet(matches, plans.front().pacing, facet);
     if (!counts) return counts.error();
     out.facets.push_back(std::move(counts->entries));
+    if (!counts->no_time.empty())
+      out.warnings.push_back("facets: strings in " + quoted_key(facet.field) + " such as " +
+                             quoted_key(counts->no_time) + " are no times, and are in no bucket");
     if (counts->numbers) out.facet_stats.push_back(*std::move(counts->numbers));
   }
   return {};
@@ -254,7 +257,7 @@ or_refusal<ranked_result> rank(std::span<const search_plan> plans) {
   }
   if (plans.size() == 1 || !out.hits.empty())
     out.summary.corrections = (out.hits.empty() ? plans.front() : *out.hits.front().plan).query.corrections;
-  out.summary.warnings = warnings.take();
+  out.summary.warnings.insert_range(out.summary.warnings.begin(), warnings.take());
   return out;
 }
 

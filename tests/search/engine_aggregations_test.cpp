@@ -90,6 +90,21 @@ TEST(sums, are_refused_if_an_entry_would_get_the_numbers_of_other_elements) {
   EXPECT_THAT(search_in(mixed.index, asked).detail, HasSubstr("the other elements"));
 }
 
+TEST(sums, are_right_for_the_first_and_the_last_of_very_many_entries) {
+  store s;
+  constexpr int entries = 17'000;
+  for (int i = 0; i < entries; ++i)
+    s.put(std::format("a{}", i), std::format(R"({{"v":{0},"n":{0}}})", i));
+  s.put("b", R"({"v":0})");
+  s.put("c", R"({"v":0,"n":100000})");
+  s.put("d", std::format(R"({{"v":{},"n":0.5}})", entries - 1));
+  const auto found = s.answer(counting({.field = "v", .limit = 3, .sort = "sum(n):desc"})).facets.at(0);
+  texts sums;
+  for (const auto& one : found.values)
+    sums.push_back(one.value + " " + one.stats.at(0).sum);
+  EXPECT_THAT(sums, ElementsAre("0 100000", "16999 16999.5", "16998 16998"));
+}
+
 TEST(number_buckets, have_the_decimal_multiples_of_their_width_as_bounds) {
   const auto s = store_of({"0.3", "0.35", "-0.1", "-0.05", "0.7", "[0.71,0.72]", R"("0.3")"});
   EXPECT_THAT(entries_of(s, {.field = "v", .by = "0.1"}),
@@ -158,6 +173,22 @@ TEST(time_buckets, leave_plain_dates_on_their_days_in_every_zone) {
       ElementsAre("2024-03-01T00:00:00Z<=v<2024-04-01T00:00:00Z 1"));
 }
 
+TEST(time_buckets, are_refused_where_a_date_among_times_would_count_for_the_day_before) {
+  const auto s = store_of({R"("2024-03-01")", R"("2024-03-05T12:00:00Z")"});
+  EXPECT_THAT(search_in(s.index, counting({.field = "v", .by = "month", .zone = "America/New_York"})).detail,
+              HasSubstr(R"(dates such as "2024-03-01")"));
+  EXPECT_THAT(entries_of(s, {.field = "v", .by = "month", .zone = "Asia/Tokyo"}),
+              ElementsAre("2024-03-01T00:00:00+09:00<=v<2024-04-01T00:00:00+09:00 2"));
+}
+
+TEST(time_buckets, agree_with_filters_around_1970_and_2106_and_within_a_second_of_a_bound) {
+  const auto s = store_of({R"("1969-12-31T23:59:59.5Z")", R"("1970-01-01T00:00:00.5Z")",
+                           R"("2024-12-31T23:59:59.999999Z")", R"("2025-01-01T00:00:00Z")",
+                           R"("2106-12-31T00:00:00Z")"});
+  EXPECT_EQ(entries_of(s, {.field = "v", .by = "year"}).size(), 5U);
+  EXPECT_EQ(s.answer(counting({"v"}, "v>2024-12-31T23:59:59.5Z")).total, 3U);
+}
+
 TEST(time_buckets, are_open_at_the_ends_of_the_calendar) {
   const auto s = store_of({R"("0001-01-01T00:00:00Z")", R"("9999-12-31T23:59:59Z")", "1e300"});
   EXPECT_THAT(entries_of(s, {.field = "v", .by = "year"}),
@@ -195,6 +226,13 @@ TEST(facet_options, that_find_nothing_to_work_on_get_a_warning) {
   EXPECT_THAT(warnings({.field = "v", .sort = "sum(cost)"}),
               ElementsAre(HasSubstr("no value has the field")));
   EXPECT_THAT(warnings({.field = "v", .by = "day"}), ElementsAre(HasSubstr("no times")));
+}
+
+TEST(facet_options, name_a_string_that_they_leave_out) {
+  const auto s = store_of({"1717200000", R"("")", R"("31.12.2024")"});
+  for (const auto& facet : std::vector<facet_request>{
+           {.field = "v", .by = "day"}, {.field = "v", .by = "10"}, {.field = "v", .stats = {"v"}}})
+    EXPECT_THAT(s.answer(counting(facet)).warnings, ElementsAre(HasSubstr(R"(such as "31.12.2024")")));
 }
 
 /// Tickets in two collections and outside of them, beside a plain list.

@@ -93,8 +93,12 @@ std::vector<std::pair<std::uint32_t, facet_value>> buckets::first(std::size_t mo
   const auto tag =
       std::holds_alternative<time_unit>(size_) ? facet_value::type::string : facet_value::type::number;
   std::vector<std::pair<std::uint32_t, facet_value>> out;
-  for (auto one = by_end_.begin(); one != by_end_.end() && out.size() < most; ++one)
-    out.emplace_back(one->second.number, facet_value{text_of(one->second.from), 0, tag, text_of(one->first)});
+  out.reserve(std::min(most, size()));
+  for (auto one = by_end_.begin(); one != by_end_.end() && out.size() < most; ++one) {
+    const bool has_no_gap = !out.empty() && std::prev(one)->first == one->second.from;
+    auto from = has_no_gap ? out.back().second.to.value() : text_of(one->second.from);
+    out.emplace_back(one->second.number, facet_value{std::move(from), 0, tag, text_of(one->first)});
+  }
   return out;
 }
 

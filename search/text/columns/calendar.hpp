@@ -36,9 +36,10 @@ public:
   period around(time t, time_unit unit) const;
   /// Returns a time of whole seconds in RFC 3339, with the offset that the zone has then.
   std::string text_of(time t) const;
+  /// Returns how far the zone is ahead of UTC at that time.
+  std::chrono::milliseconds offset_at(time t) const;
 
 private:
-  std::chrono::milliseconds offset_at(time t) const;
   /// Returns the first moment of a day.
   time start_of(std::chrono::local_days day) const;
   period hour_around(time t) const;

@@ -75,6 +75,22 @@ public:
     auto& number = cell_of(key);
     return number != unused ? number : add(key, number);
   }
+  /// Calls use(i, of(keys[i])) for each key. Unlike a loop over of(), it keeps the table's addresses in
+  /// registers.
+  template <class Use>
+  void each_of(std::span<const counted_key> keys, Use use) {
+    for (std::size_t i = 0; i < keys.size();) {
+      for (const auto table = view(); i < keys.size(); ++i) {
+        const auto number = table.cell_of(keys[i]);
+        if (number == unused) [[unlikely]]
+          break;
+        use(i, number);
+      }
+      if (i == keys.size()) return;
+      use(i, of(keys[i]));
+      ++i;
+    }
+  }
   bool contains(counted_key key) { return cell_of(key) != unused; }
   std::uint32_t size() const { return static_cast<std::uint32_t>(keys_.size()); }
   counted_key key(std::uint32_t number) const { return keys_[number]; }
@@ -92,13 +108,22 @@ private:
     return size() - 1;
   }
 
-  std::uint32_t& cell_of(counted_key key) {
-    auto hash = (key.bits ^ seed_) * 0x9E3779B97F4A7C15U;
-    hash = (hash ^ hash >> 32 ^ key.more) * 0xD6E8FEB86659FD93U;
-    for (auto at = static_cast<std::size_t>(hash >> 32);; ++at)
-      if (auto& number = cells_[at & (cells_.size() - 1)]; number == unused || keys_[number] == key)
-        return number;
-  }
+  /// Is valid until a key is added.
+  struct table_view {
+    std::uint64_t seed;
+    std::span<std::uint32_t> cells;
+    const counted_key* keys;
+
+    std::uint32_t& cell_of(counted_key key) const {
+      auto hash = (key.bits ^ seed) * 0x9E3779B97F4A7C15U;
+      hash = (hash ^ hash >> 32 ^ key.more) * 0xD6E8FEB86659FD93U;
+      for (auto at = static_cast<std::size_t>(hash >> 32);; ++at)
+        if (auto& number = cells[at & (cells.size() - 1)]; number == unused || keys[number] == key) [[likely]]
+          return number;
+    }
+  };
+  table_view view() { return {seed_, cells_, keys_.data()}; }
+  std::uint32_t& cell_of(counted_key key) { return view().cell_of(key); }
 
   void grow() {
     const auto cells = std::max(cells_min, cells_.size() * 4);
@@ -131,7 +156,8 @@ public:
       const auto& c = columns_.emplace_back(one.index->columns().find(one.index->fields().find(name)));
       if (!c) continue;
       ++with_field;
-      may_repeat_ = may_repeat_ || c->may_repeat();
+      // One fact stands for all long strings of a document.
+      may_repeat_ = may_repeat_ || c->may_repeat() || !c->long_strings.slots.empty();
       has_keywords = has_keywords || !c->keywords.slots.empty();
       has_others = has_others || c->size() > c->keywords.slots.size() + c->long_strings.slots.size();
     }

@@ -1,6 +1,5 @@
 // The entries of a facet with buckets.
 
-#include "base/rfc3339.hpp"
 #include "search/documents/times.hpp"
 #include "search/text/columns/buckets.hpp"
 #include "search/text/columns/facet_entries.hpp"
@@ -12,9 +11,12 @@ namespace {
 /// The key of the strings that are no times. That of a bucket is its number.
 constexpr counted_key no_bucket{0, keyword_mark};
 
+bool is_only_date(std::string_view time) {
+  return time.size() == std::string_view{"2024-06-01"}.size();
+}
+
 /// Returns whether a counted document has a time in the field that is more than a date.
 bool has_time_of_day(std::span<const counted_slots> all, pace pacing, const counted_field& field) {
-  constexpr auto date_bytes = std::string_view{"2024-06-01"}.size();
   for (std::size_t place = 0; place < all.size(); ++place) {
     const auto* c = field.column(place);
     if (c == nullptr) continue;
@@ -24,8 +26,8 @@ bool has_time_of_day(std::span<const counted_slots> all, pace pacing, const coun
     };
     const auto always = [](auto...) { return true; };
     const auto is_more_than_date = [&](slot_t, term_id id) {
-      const auto text = index.columns().keyword(id);
-      return text.view().size() > date_bytes && parse_rfc3339(text.view());
+      const auto& keywords = index.columns().keywords();
+      return !is_only_date(keywords.text(id).view()) && keywords.second(id);
     };
     if (has(c->numbers, always) || has(c->large_numbers, always) || has(c->keywords, is_more_than_date))
       return true;
@@ -33,20 +35,40 @@ bool has_time_of_day(std::span<const counted_slots> all, pace pacing, const coun
   return false;
 }
 
+/// Notes a string that is no time, or a date that the zone would move to the day before.
+void note_odd_string(std::string_view text, std::optional<std::int64_t> second, const calendar& zone,
+                     facet_entries& out) {
+  using namespace std::chrono;
+  if (!second) {
+    if (out.no_time.empty()) out.no_time = text;
+  } else if (out.moved_date.empty() && is_only_date(text) &&
+             zone.offset_at(sys_seconds{seconds{*second}}) < milliseconds::zero()) {
+    out.moved_date = text;
+  }
+}
+
 void count_times(std::size_t place, const inverted_index& index, const field_columns::column& c, pace pacing,
-                 buckets& found, value_counts& counts) {
+                 const calendar& zone, buckets& found, facet_entries& out) {
+  constexpr std::int64_t seconds_of_day = 86'400;
+  auto& counts = out.counts;
   const auto key_of_unix_time = [&](json_number v) {
     return counted_key{found.of(microseconds_of(v.nearest))};
   };
   counts.add(place, c.numbers, key_of_unix_time);
   counts.add(place, c.large_numbers, key_of_unix_time);
   counts.add_batches(place, c.keywords, [&](std::span<const term_id> ids, std::span<counted_key> keys) {
-    pacing.spend(50 * ids.size());
+    pacing.spend(10 * ids.size());
     const auto& keywords = index.columns().keywords();
-    keywords.prefetch_texts(ids);
+    // The cache misses of a loop that does nothing else overlap.
+    std::array<std::optional<std::int64_t>, batch_facts> seconds;
+    std::ranges::transform(ids, seconds.begin(), [&](term_id id) { return keywords.second(id); });
     for (std::size_t i = 0; i < ids.size(); ++i) {
-      const auto time = parse_rfc3339(keywords.text(ids[i]).view());
-      keys[i] = time ? counted_key{found.of(static_cast<double>(*time))} : no_bucket;
+      const auto second = seconds[i];
+      keys[i] = second ? counted_key{found.of(static_cast<double>(*second) * 1e6)} : no_bucket;
+      if (second && *second % seconds_of_day != 0) [[likely]]
+        continue;
+      pacing.spend(100);
+      note_odd_string(keywords.text(ids[i]).view(), second, zone, out);
     }
   });
 }
@@ -63,13 +85,13 @@ facet_entries bucket_entries(std::span<const counted_slots> all, pace pacing, co
   std::uint64_t documents = 0;
   for (const auto& one : all)
     documents += one.among->count();
-  buckets found{std::move(size), std::move(zone), documents, pacing};
-  facet_entries out{{all, pacing, field.may_repeat(), !facet.stats.empty()}};
+  buckets found{std::move(size), zone, documents, pacing};
+  facet_entries out{{all, pacing, field.may_repeat(), {facet.stats, field.may_repeat()}}};
   const auto key_of_number = [&](auto v) { return counted_key{found.of(v)}; };
   for (std::size_t place = 0; place < all.size(); ++place) {
     const auto* c = field.column(place);
     if (c != nullptr && by_time) {
-      count_times(place, *all[place].index, *c, pacing, found, out.counts);
+      count_times(place, *all[place].index, *c, pacing, zone, found, out);
     } else if (c != nullptr) {
       out.counts.add(place, c->numbers, key_of_number);
       out.counts.add(place, c->large_numbers, key_of_number);

@@ -14,6 +14,10 @@ struct facet_entries {
   std::uint64_t total = 0; ///< the entries that could have been listed
   /// Of the field's numbers, if the counts were enough to tell it.
   std::optional<number_summary> numbers = {};
+  // Buckets of times give one example each, if they have met such a string.
+  std::string no_time = {}; ///< It is in no bucket.
+  std::string moved_date =
+      {}; ///< It has no time of day, and its midnight in UTC is on another day in the zone.
 };
 
 // facet_values.cpp

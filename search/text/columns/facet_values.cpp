@@ -19,7 +19,7 @@ struct ranked_entry {
   facet_value shown;
 };
 
-/// The first `limit` values of one type, in a heap with the last of them on top.
+/// The first `limit` values of one type.
 template <class Value>
 class first_values {
 public:
@@ -27,25 +27,33 @@ public:
 
   void offer(entry_rank rank, Value value, std::uint32_t number) {
     ranked_value one{rank, std::move(value), number};
-    if (heap_.size() == limit_) {
-      if (!(one < heap_.front())) return;
-      std::ranges::pop_heap(heap_, std::less{});
-      heap_.pop_back();
-    }
-    heap_.push_back(std::move(one));
-    std::ranges::push_heap(heap_, std::less{});
+    if (was_cut_ && !(one < kept_[limit_ - 1])) return;
+    kept_.push_back(std::move(one));
+    if (kept_.size() == 2 * limit_) cut();
   }
   template <class Show>
   void append_to(std::vector<ranked_entry>& out, facet_value::type tag, Show show) {
-    std::ranges::sort_heap(heap_, std::less{});
-    for (const auto& [rank, value, number] : heap_)
+    if (kept_.size() > limit_) cut();
+    std::ranges::sort(kept_, std::less{});
+    out.reserve(out.size() + kept_.size());
+    for (const auto& [rank, value, number] : kept_)
       out.push_back({rank, number, {show(value), static_cast<std::uint64_t>(-rank.second), tag}});
   }
 
 private:
   using ranked_value = std::tuple<entry_rank, Value, std::uint32_t>;
+
+  /// Keeps the first `limit_` values, with the last of them at the end.
+  void cut() {
+    const auto end = kept_.begin() + static_cast<std::ptrdiff_t>(limit_);
+    std::ranges::nth_element(kept_, end - 1, std::less{});
+    kept_.erase(end, kept_.end());
+    was_cut_ = true;
+  }
+
   std::size_t limit_;
-  std::vector<ranked_value> heap_;
+  std::vector<ranked_value> kept_;
+  bool was_cut_ = false;
 };
 
 void count_values(std::size_t indexes, counted_field& field, value_counts& counts) {
@@ -78,7 +86,7 @@ std::vector<long double> statistics_of(const value_counts& counts, const facet_o
   for (std::uint32_t first = 0; first < counts.size(); first += entries_at_once) {
     std::vector<std::uint32_t> some(std::min(entries_at_once, counts.size() - first));
     std::iota(some.begin(), some.end(), first);
-    for (const auto& one : counts.summarise(order.field, some)) {
+    for (const auto& one : counts.summaries().of(order.field, some)) {
       pacing.spend(50);
       const bool has_none = one.count() == 0 && order.by != facet_order::statistic::count;
       all.push_back(has_none ? std::numeric_limits<long double>::infinity()
@@ -106,12 +114,15 @@ std::optional<number_summary> summary_of_counts(std::span<const counted_slots> a
 
 /// Precondition: numbers and booleans are in their order, and in front of the strings.
 auto first_of_all_types(std::vector<ranked_entry> entries, std::size_t limit) {
-  std::ranges::stable_sort(entries, [](const ranked_entry& a, const ranked_entry& b) {
+  const auto comes_before = [](const ranked_entry& a, const ranked_entry& b) {
     if (a.rank != b.rank) return a.rank < b.rank;
     return b.shown.tag == facet_value::type::string &&
            (a.shown.tag != b.shown.tag || a.shown.value < b.shown.value);
-  });
+  };
+  // Those of one type are in order already.
+  if (!std::ranges::is_sorted(entries, comes_before)) std::ranges::stable_sort(entries, comes_before);
   std::vector<std::pair<std::uint32_t, facet_value>> first;
+  first.reserve(std::min(limit, entries.size()));
   for (auto& one : entries | std::views::take(limit))
     first.emplace_back(one.number, std::move(one.shown));
   return first;
@@ -121,7 +132,7 @@ auto first_of_all_types(std::vector<ranked_entry> entries, std::size_t limit) {
 
 facet_entries value_entries(std::span<const counted_slots> all, pace pacing, const facet_request& facet) {
   counted_field field{all, pacing, facet.field};
-  facet_entries out{{all, pacing, field.is_mixed(), !facet.stats.empty() || !facet.sort.empty()}};
+  facet_entries out{{all, pacing, field.is_mixed(), {summarised_fields(facet), field.may_repeat()}}};
   auto& counts = out.counts;
   count_values(all.size(), field, counts);
   out.numbers = summary_of_counts(all, field, counts, pacing);

@@ -34,11 +34,18 @@ result<facet_counts> count_facet(std::span<const counted_slots> all, pace pacing
                                              "offset such as +02:00, in a URL %2B02:00"};
   auto entries = facet.by.empty() ? value_entries(all, pacing, facet)
                                   : bucket_entries(all, pacing, facet, *std::move(zone));
+  if (!entries.moved_date.empty())
+    return error{errc::invalid_argument,
+                 quoted_key(facet.field) + " has both times and dates such as " +
+                     quoted_key(entries.moved_date) +
+                     ", which in this zone would count for the day before; leave out the zone, or store "
+                     "only one of both kinds"};
   const auto fields = summarised_fields(facet);
   // The columns do not tell which element of an array a fact belongs to.
   const auto outer = facet.field.substr(0, facet.field.find('.')) + '.';
   for (const auto& field : fields)
-    if (field != facet.field && field.starts_with(outer) && entries.counts.has_several_of_both(field))
+    if (field != facet.field && field.starts_with(outer) &&
+        entries.counts.summaries().has_several_of_both(field))
       return error{errc::invalid_argument, "a value has several of both " + quoted_key(facet.field) +
                                                " and " + quoted_key(field) +
                                                ", so each entry would get the numbers of the other elements "
@@ -47,7 +54,11 @@ result<facet_counts> count_facet(std::span<const counted_slots> all, pace pacing
   for (const auto& field : fields)
     statistics_bytes += sizeof(facet_range) + field.size();
   facet_counts out{{facet.field, {}}, {}};
+  // Without any bucket, another warning says that the field has no times.
+  if (entries.total > 0) out.no_time = std::move(entries.no_time);
   std::vector<std::uint32_t> listed;
+  listed.reserve(entries.first.size());
+  out.entries.values.reserve(entries.first.size());
   for (std::size_t bytes = 0; auto& [number, entry] : entries.first) {
     bytes += entry.value.size() + statistics_bytes;
     if (bytes > limits::search_answer_bytes_max) break;
@@ -56,7 +67,8 @@ result<facet_counts> count_facet(std::span<const counted_slots> all, pace pacing
   }
   if (listed.size() < entries.total) out.entries.cut_from = entries.total;
   for (const auto& field : fields)
-    for (auto entry = out.entries.values.begin(); const auto& one : entries.counts.summarise(field, listed)) {
+    for (auto entry = out.entries.values.begin();
+         const auto& one : entries.counts.summaries().of(field, listed)) {
       pacing.spend(300);
       (entry++)->stats.push_back(one.shown_as(field));
     }

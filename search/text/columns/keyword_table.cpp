@@ -1,5 +1,8 @@
 #include "search/text/columns/keyword_table.hpp"
 
+#include "base/rfc3339.hpp"
+
+#include <chrono>
 #include <utility>
 
 namespace troupe::search {
@@ -48,6 +51,19 @@ bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& valu
   return true;
 }
 
+std::optional<std::int64_t> keyword_table::second_of_text(std::string_view text) {
+  return parse_rfc3339(text).transform([](std::int64_t time) {
+    return std::chrono::floor<std::chrono::seconds>(std::chrono::microseconds{time}).count();
+  });
+}
+
+void keyword_table::note_second(term_id id, std::string_view text) {
+  const auto second = second_of_text(text);
+  const bool fits = second && std::in_range<std::uint32_t>(*second);
+  if (fits) seconds_.grow_to(std::size_t{id} + 1);
+  if (id < seconds_.size()) seconds_[id] = fits ? static_cast<std::uint32_t>(*second) : 0;
+}
+
 keyword_table::hashed keyword_table::prefetch(std::string_view text) const {
   const hashed one{text, hash_of_text(text)};
   by_text_.prefetch(one);
@@ -68,6 +84,7 @@ term_id keyword_table::acquire(const hashed& wanted, const blob& value, const bl
   });
   auto& k = keywords_[id];
   const bool is_new = k.facts++ == 0;
+  if (is_new) note_second(id, text);
   if (!is_new && (!k.is_shared() || k.refers_to(value))) return id;
   // A keyword of several documents is copied, because it may outlive any one of them.
   const bool has_one_document = is_new || k.refers_to(replaced);
@@ -100,7 +117,7 @@ void keyword_table::reserve(std::size_t keywords) {
 }
 
 std::uint64_t keyword_table::memory_bytes() const {
-  return keywords_.memory_bytes() + by_text_.capacity() * (sizeof(term_id) + 1) +
+  return keywords_.memory_bytes() + seconds_.memory_bytes() + by_text_.capacity() * (sizeof(term_id) + 1) +
          free_.capacity() * sizeof(term_id) + uuids_.memory_bytes() + capacity_bytes(free_uuids_) +
          copied_bytes_;
 }

@@ -16,7 +16,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string_view>
 #include <vector>
 
@@ -77,14 +76,12 @@ public:
       return keyword_text{packed_uuid{uuids_[k.uuid_place()], k.is_upper_case()}};
     return keyword_text{{k.bytes.view().data() + k.begin, k.size}};
   }
-  /// Brings the texts of these keywords into the cache. They are scattered in memory, and the misses of a
-  /// short loop overlap.
-  void prefetch_texts(std::span<const term_id> ids) const {
-    for (const auto id : ids)
-      __builtin_prefetch(&keywords_[id]);
-    for (const auto id : ids)
-      __builtin_prefetch(keywords_[id].bytes.view().data() +
-                         (keywords_[id].is_uuid() ? 0 : keywords_[id].begin));
+  /// Returns the Unix time of a keyword in seconds, rounded down, or nothing if it is no time. For the years
+  /// 1970 to 2105 it does not read the text, which would cost two cache misses and the parsing.
+  std::optional<std::int64_t> second(term_id id) const {
+    if (id < seconds_.size() && seconds_[id] != 0) [[likely]]
+      return seconds_[id];
+    return second_of_text(text(id).view());
   }
   /// Returns a number that is larger than every number in use.
   std::size_t limit() const { return keywords_.size(); }
@@ -124,6 +121,9 @@ private:
     bool operator()(term_id a, const hashed& b) const { return table->text(a) == b.text; }
   };
 
+  static std::optional<std::int64_t> second_of_text(std::string_view text);
+  /// Sets the element of `seconds_` for a new keyword.
+  void note_second(term_id id, std::string_view text);
   /// Gives the keyword its own copy of the text, packed if it is a UUID.
   void copy(keyword& k, std::string_view text);
   /// Makes the keyword point to the text within `value`. Returns false, and changes nothing, if the text is
@@ -134,7 +134,8 @@ private:
 
   paged_array<keyword> keywords_; ///< by number
   absl::flat_hash_set<term_id, text_hash, text_equal> by_text_{0, text_hash{this}, text_equal{this}};
-  std::vector<term_id> free_; ///< released numbers
+  paged_array<std::uint32_t> seconds_; ///< by number, up to the last time; 0 if the text has to tell
+  std::vector<term_id> free_;          ///< released numbers
   paged_array<decltype(packed_uuid::bytes)> uuids_;
   std::vector<std::uint32_t> free_uuids_; ///< unused positions in `uuids_`
   std::uint64_t copied_bytes_ = 0;        ///< allocated for texts that are neither shared nor packed

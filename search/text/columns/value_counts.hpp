@@ -4,7 +4,7 @@
 // the sources of count_facet() include this header.
 
 #include "search/text/columns/counted_keys.hpp"
-#include "search/text/columns/number_summary.hpp"
+#include "search/text/columns/entry_summaries.hpp"
 
 namespace troupe::search {
 
@@ -17,9 +17,9 @@ public:
     term_id keyword = term_dictionary::none; ///< in that index, if the value is one
   };
 
-  /// `may_repeat` says that several facts of one document may be added with the same key. summarise() needs
-  /// `keeps_members`.
-  value_counts(std::span<const counted_slots> all, pace pacing, bool may_repeat, bool keeps_members);
+  /// `may_repeat` says that several facts of one document may be added with the same key.
+  value_counts(std::span<const counted_slots> all, pace pacing, bool may_repeat,
+               entry_summaries::options summarised);
 
   /// Counts each fact of a column of the index at this place as the entry key_of(fact).
   template <class T, class KeyOf>
@@ -58,27 +58,13 @@ public:
   counted_key key(std::uint32_t number) const { return values_.key(number); }
   const counted_value& operator[](std::uint32_t number) const { return counts_[number]; }
 
-  /// Returns, for each of these entries, the summary of the numbers that its documents have in a field.
-  std::vector<number_summary> summarise(std::string_view field, std::span<const std::uint32_t> entries) const;
-  /// Returns whether a document has several entries, and several numbers in this field.
-  bool has_several_of_both(std::string_view field) const;
+  const entry_summaries& summaries() const { return summaries_; }
 
 private:
-  /// Says that a document has an entry.
-  struct member {
-    slot_t slot;
-    std::uint32_t entry;
-
-    friend auto operator<=>(const member&, const member&) = default; // NOLINT(modernize-use-nullptr)
-  };
-
   /// Counts a fact for each of the slots. With `repeats`, a document may have a key several times in a row.
   void count(std::size_t place, std::span<const slot_t> slots, std::span<const counted_key> keys,
              std::span<const term_id> keywords, bool repeats);
   void count_once(std::size_t place, slot_t s, std::uint32_t number);
-  template <class T>
-  void summarise(std::size_t place, const column_of<T>& column, std::span<const std::uint32_t> rows,
-                 std::span<number_summary> out) const;
 
   std::span<const counted_slots> all_;
   pace pacing_;
@@ -89,10 +75,8 @@ private:
   /// Most facets have few values. A bit tells whether a group or document has had one of the first 32.
   std::vector<std::uint32_t> seen_;
   std::optional<key_numbers> further_pairs_; ///< the same for other values; none if every fact counts
-  /// For each index, in the order of their slots, and each once; empty if they are not kept.
-  std::vector<std::vector<member>> members_;
-  member last_{UINT32_MAX, 0};               ///< that was counted in this column
-  std::vector<std::size_t> ordered_members_; ///< how many each index had at the last end_column()
+  entry_member last_{UINT32_MAX, 0};         ///< that was counted in this column
+  entry_summaries summaries_;
 };
 
 } // namespace troupe::search

@@ -60,7 +60,7 @@ operation change_of(const filter_change& change, filter_steps steps, const std::
   return merge_patch_operation{key, *change.patch, limits::command_bytes_max};
 }
 
-/// For a dry run: what will keep the patch from changing a value, other than a `test`. May be empty.
+/// Returns what will keep the patch from changing a value, other than a `test`. May be empty.
 std::string foreseen_trouble(const filter_change& change, const search_hit& hit, const patched_json* tried) {
   if (tried == nullptr) {
     const auto misfit = merge_json(hit.value.view(), change.patch->view(), 0).misfit;
@@ -77,7 +77,8 @@ struct filter_batch {
   std::uint64_t unfit = 0; ///< values that are left out, because the JSON Patch fails on them
 };
 
-/// Cuts the page where the batch is full. In a dry run, it warns of a patch that would be refused.
+/// Cuts the page where the batch is full. It warns of a JSON Patch whose paths do not fit, and in a dry run
+/// also of a patch that would be refused.
 ///
 /// A JSON Patch is tried on each value here, since one failure would refuse the whole batch. The compares see
 /// to it that the log finds the same values.
@@ -99,10 +100,11 @@ filter_batch batch_of_page(const filter_change& change, filter_steps steps, sear
       page.hits.resize(i);
       break;
     }
-    if (change.patch && change.selected.dry_run)
+    const bool misfits = tried && tried->code == outcome::path_misfits;
+    if (change.patch && (change.selected.dry_run || misfits))
       if (auto trouble = foreseen_trouble(change, hit, tried ? &*tried : nullptr); !trouble.empty())
         page.warnings.push_back(std::move(trouble));
-    if (tried && (tried->code == outcome::test_failed || tried->code == outcome::path_misfits)) {
+    if (misfits || (tried && tried->code == outcome::test_failed)) {
       ++out.unfit;
       continue;
     }

@@ -47,6 +47,9 @@ result<std::vector<std::string>> listed_keys(const search_arguments& o) {
 result<net::search_call> search_of(const search_arguments& o) {
   const auto keys = listed_keys(o);
   if (!keys) return keys.error();
+  if (const auto snapshot = o.members.find("snapshot");
+      snapshot != o.members.end() && snapshot->second.flag == true && o.query == "false")
+    return failure{failure_kind::invalid, "write --snapshot=false; after a space, false is the query"};
   auto call = search_from_json(net::json_object([&](net::json_writer& body) {
     const auto add_given = [&](net::json_name name, const auto& value) {
       if (value) body.add(name, value);

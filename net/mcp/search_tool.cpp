@@ -189,7 +189,8 @@ result<std::string> search_tool::output(std::string_view answer, std::string_vie
     warnings.emplace_back(
         "a sorted search goes by words alone; to find a similar meaning, use the mode hybrid");
   if (json_member(answer, "facets").size() > tool_page::bytes_max)
-    return error{errc::too_large, "the facets are too large; ask for fewer entries or wider buckets"};
+    return error{errc::too_large, "the facets have more than " + std::to_string(tool_page::bytes_max) +
+                                      " bytes; ask for fewer entries or wider buckets"};
   return json_object([&](json_writer& out) {
     tool_page page;
     add_hits(out, page, "hits", json_member(answer, "hits"));

@@ -8,6 +8,8 @@
 #include "search/words/query_parser.hpp"
 #include "search/words/query_scanner.hpp"
 
+#include <array>
+
 namespace troupe::search {
 
 namespace {
@@ -51,6 +53,13 @@ bool is_empty_list(const query_node& n) {
   const auto& two = n.children;
   return two.size() == 2 && two[0].tag == query_node::type::has_field && two[1].tag == two[0].tag &&
          two[1].field == two[0].field && two[1].negated != two[0].negated;
+}
+
+/// Returns whether a program writes this text for a variable that has no value.
+bool is_placeholder(std::string_view text) {
+  constexpr std::array<std::string_view, 7> all{"undefined", "null",         "None",           "NaN",
+                                                "<nil>",     "Invalid Date", "[object Object]"};
+  return std::ranges::contains(all, text);
 }
 
 bool joins_conditions(std::string_view word) {
@@ -129,6 +138,12 @@ bool change_check::lacks_value(const query_node& n, bool excludes) {
 }
 
 void change_check::check_string(const query_node& n, bool excludes) {
+  const bool is_ordered = n.op != query_node::comparison::equal && n.op != query_node::comparison::not_equal;
+  if ((excludes || is_ordered) && !n.implied && is_placeholder(n.text) &&
+      !values_.has_string(n.field, n.text))
+    return doubt("no value has the string " + quoted_key(n.text) + " in " + quoted_key(n.field) +
+                     ", which may be left by a variable without a value",
+                 n);
   const bool is_missing = lacks_value(n, excludes);
   const auto advice = advice_for_string(n.text);
   if ((!is_missing && advice.empty()) || values_.has_string(n.field, n.text)) return;

@@ -149,9 +149,15 @@ private:
   void check_order(const query_node& n) {
     constexpr std::size_t examined_strings_max = 16;
     const bool is_change = depth_ == scrutiny::of_change;
-    const auto is_time = [](std::string_view text) { return parse_rfc3339(text).has_value(); };
+    // A search is refused for this, so most strings have to be times: a title may be a date by chance.
+    std::ptrdiff_t lead_of_times = 0;
+    values_.find_string(n.field, is_change ? strings_max() : examined_strings_max,
+                        [&](std::string_view text) {
+                          lead_of_times += parse_rfc3339(text) ? 1 : is_change ? 0 : -1;
+                          return is_change && lead_of_times > 0;
+                        });
     std::string why;
-    if (values_.find_string(n.field, is_change ? strings_max() : examined_strings_max, is_time))
+    if (lead_of_times > 0)
       why = "the field has times; write one such as 2024-06-01, or now-7d without quotation marks";
     else if (is_change && is_json_number(n.text) && values_.types_of(n.field).string)
       why = R"(as text "10" comes before "9")";
@@ -159,7 +165,8 @@ private:
       why = "that text is empty";
     if (!why.empty())
       found_.push_back(
-          {cause::order, true, comparison_with(n, {n.text}) + " compares with a text, but " + why, &n});
+          {cause::order, true,
+           quoted_key(n.field) + " is compared with the text " + quoted_key(n.text) + ", but " + why, &n});
   }
 
   /// Booleans have no words, and numbers only their digits.

@@ -91,8 +91,9 @@ search_result present(std::span<const search_plan> plans, ranked_result ranked, 
       if (plans.size() == 1 || out.warnings.size() < merged_warnings_max)
         out.warnings.push_back(std::move(warning));
   }
-  for (auto& warning : comparison_warnings(plans, out.total == 0))
-    out.warnings.push_back(std::move(warning));
+  auto of_comparisons = comparison_warnings(plans, out.total == 0);
+  if (!of_comparisons) return of_comparisons.error();
+  std::ranges::move(*of_comparisons, std::back_inserter(out.warnings));
   std::ranges::move(query_warnings(plans, out.total == 0), std::back_inserter(out.warnings));
   for (auto i = groups.size(); i-- > 0;) {
     const auto followers = out.hits.end() - std::ssize(groups[i].followers);

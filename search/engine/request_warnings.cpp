@@ -96,10 +96,14 @@ public:
     for (const auto& field : summarised_fields(facet)) {
       check_field("facets", field);
       if (lacks_numbers(field)) add("facets: " + shown(field) + " has no numbers for stats");
+      check_strings_among_numbers(field, values);
     }
     if (facet.by.empty()) return;
     const bool by_time = std::holds_alternative<time_unit>(read_bucket_size(facet.by).value());
-    if (by_time) check_unix_times("facets", facet.field, values);
+    if (by_time)
+      check_unix_times("facets", facet.field, values);
+    else
+      check_strings_among_numbers(facet.field, values);
     constexpr std::size_t strings_max = 4'096;
     const auto is_time = [](std::string_view text) { return parse_rfc3339(text).has_value(); };
     if (lacks_numbers(facet.field) && !(by_time && values.find_string(facet.field, strings_max, is_time)))
@@ -111,6 +115,14 @@ public:
   std::vector<std::string> take() { return std::move(out_); }
 
 private:
+  void check_strings_among_numbers(const std::string& field, field_values& values) {
+    if (const auto has = values.types_of(field); !has.number || !has.string) return;
+    const auto string = values.find_string(field, 2, [](std::string_view text) { return !text.empty(); });
+    if (string && is_first("strings", field))
+      add("facets: strings in " + shown(field) + " such as " + shown(*string) +
+          " are no numbers, and are left out");
+  }
+
   bool knows_fields_of(const query_node& tree) const {
     return (tree.field.empty() || known_.contains_path(tree.field)) &&
            std::ranges::all_of(tree.children, [&](const query_node& one) { return knows_fields_of(one); });
@@ -159,22 +171,26 @@ std::vector<std::string> filter_mistakes(const search_plan& p) {
   return list.take();
 }
 
-std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing) {
+or_refusal<std::vector<std::string>> comparison_warnings(std::span<const search_plan> plans,
+                                                         bool found_nothing) {
   const auto& first = plans.front();
   const bool has_query =
       first.wants_text() && first.query.tree && first.request.syntax == search_syntax::query;
-  if (!first.filter.tree && !has_query) return {};
+  if (!first.filter.tree && !has_query) return std::vector<std::string>{};
   field_values values{first.pacing};
   for (const auto& p : plans)
     values.add(p.inverted(), p.filter.unfiltered ? &*p.filter.unfiltered : p.view()->visible());
   std::vector<std::string> out;
-  const auto check = [&](const char* part, const query_node& tree) {
-    for (const auto& one : misspelt_comparisons(
-             tree, values, found_nothing ? scrutiny::of_empty_search : scrutiny::of_search_with_hits))
-      if (out.size() < search_warnings_max) out.push_back(part + one.text);
-  };
-  if (first.filter.tree) check("filter: ", *first.filter.tree);
-  if (has_query) check("q: ", *first.query.tree);
+  const auto depth = found_nothing ? scrutiny::of_empty_search : scrutiny::of_search_with_hits;
+  for (const auto& [part, tree] : {std::pair{"filter", first.filter.tree ? &*first.filter.tree : nullptr},
+                                   std::pair{"q", has_query ? &*first.query.tree : nullptr}}) {
+    if (tree == nullptr) continue;
+    for (const auto& one : misspelt_comparisons(*tree, values, depth)) {
+      if (one.why == misspelt_comparison::cause::order)
+        return bad_search(part, one.text, one.node->begin, one.node->end);
+      if (out.size() < search_warnings_max) out.push_back(part + (": " + one.text));
+    }
+  }
   return out;
 }
 

@@ -39,13 +39,13 @@ or_refusal<search_plan> prepare(search_context context);
 void prefer_complete_matches(std::span<search_plan> plans);
 
 /// Finds, scores, orders and counts the hits of all plans together, up to the end of the page. Refuses only a
-/// query vector that the vector index rejects, and an unknown zone of a facet. Precondition: `plans` is not
-/// empty.
+/// query vector that the vector index rejects, and a facet that cannot be counted. Precondition: `plans` is
+/// not empty.
 or_refusal<ranked_result> rank(std::span<const search_plan> plans);
 
 /// Builds the answer from the ranked hits. It takes `limit` of them behind the first `offset`, and adds keys,
-/// values, highlights, explanations, groups and warnings. The hits may come from any of these plans.
-/// Precondition: `plans` is not empty.
+/// values, highlights, explanations, groups and warnings. The hits may come from any of these plans. It
+/// refuses what comparison_warnings() does. Precondition: `plans` is not empty.
 search_result present(std::span<const search_plan> plans, ranked_result ranked, std::size_t offset,
                       std::size_t limit);
 

@@ -3,7 +3,7 @@
 // Warnings about requests and settings that are valid, but were probably meant otherwise. No warning depends
 // on values that the caller may not read. `found_nothing` says that the whole search has no hit.
 
-#include "search/engine/search_plan.hpp"
+#include "search/engine/stages.hpp"
 
 namespace troupe::search {
 
@@ -22,8 +22,10 @@ bool asks_for_patched_field(const query_node& node, const search_request& reques
 /// `red|blue` or `Spi*`, or that begins with a quotation mark. Returns an empty text for other strings.
 std::string_view advice_for_string(std::string_view text);
 /// Warns of comparisons, in the filter or in a query that is not plain, that spell a value differently from
-/// the data of all these engines; see misspelt_comparisons(). Precondition: `plans` is not empty.
-std::vector<std::string> comparison_warnings(std::span<const search_plan> plans, bool found_nothing);
+/// the data of all these engines; see misspelt_comparisons(). Refuses to order a field of times by a
+/// string that is no time. Precondition: `plans` is not empty.
+or_refusal<std::vector<std::string>> comparison_warnings(std::span<const search_plan> plans,
+                                                         bool found_nothing);
 /// Gives a hint where only a filter would find what was typed, or where a filter finds nothing because of
 /// leading zeros. Precondition: `plans` is not empty.
 std::vector<std::string> query_warnings(std::span<const search_plan> plans, bool found_nothing);

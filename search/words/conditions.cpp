@@ -73,6 +73,7 @@ public:
     if (connects) return no_condition{};
     if (in_filter_ ? in_.take(":") : in_.rest().starts_with(':') && in_.take(":")) return after_colon();
     if (!in_filter_) return no_condition{};
+    if (in_.take("{")) return needs_dot();
     if (auto wrong = foreign_predicate(out_.name(), in_)) return *std::move(wrong);
     return predicate();
   }
@@ -109,6 +110,19 @@ private:
                          end - static_cast<std::uint32_t>(sign.size()), end};
   }
 
+  /// Whether `author=ada` or `body:late` follows, and no bound such as `2024-06-01T12:00`.
+  bool at_named_condition() const {
+    auto ahead = in_;
+    ahead.skip_space();
+    if (const auto value = query_scanner{ahead}.value(",]}"); value && is_ordered(*value)) return false;
+    ahead.take("-");
+    return ahead.name() && (ahead.take(":") || !ahead.comparison().empty());
+  }
+  condition needs_dot() const {
+    return query_problem{"A condition on one element has a dot before its brace: comments.{author=ada}.",
+                         out_.name().begin, in_.at()};
+  }
+
   /// `from_code`: the sign is one of a programming language, in which None and undefined are null.
   condition comparison(std::string_view sign, bool from_code) {
     const auto after_sign = in_;
@@ -141,7 +155,7 @@ private:
     if (spaced && !in_filter_) return no_condition{};
     const bool negated = in_filter_ && in_.take("!");
     if (in_.take("[")) return list(negated, false, true);
-    if (in_.take("{")) return list(negated, false, false);
+    if (in_.take("{")) return at_named_condition() ? needs_dot() : list(negated, false, false);
     if (const auto bounds = range({})) {
       out_.negated_if(negated, [&] { write(*bounds, true, true); });
       return done();
@@ -230,8 +244,8 @@ private:
 
   /// `1..5`, `1 TO 5`; * is no bound.
   std::optional<value_range> range(std::string_view stops) {
-    const auto is_bound = [](const std::optional<lexeme>& v) {
-      return v && (v->text == "*" || is_ordered(*v));
+    const auto is_bound = [&](const std::optional<lexeme>& v) {
+      return v && (v->text == "*" || is_ordered(*v) || (in_filter_ && !is_bare(*v)));
     };
     auto ahead = in_;
     const auto low = ahead.value(std::string{stops} + '.');

@@ -132,6 +132,7 @@ def test_a_patch_by_filter_leaves_the_values_on_which_it_fails(cluster, cli):
     assert ['"/tags" does not exist' in warning for warning in dry["warnings"]] == [True]
     done = manage(cluster, BY_FILTER, body)
     assert (done["changed"], done["conflicts"], done["skipped"]) == (800, 1600, 0)
+    assert done["warnings"] == dry["warnings"]
     assert manage(cluster, BY_FILTER, body)["changed"] == 0
     assert "operation 1" in manage(cluster, BY_FILTER, {**body, "patch": [1]}, 400)["detail"]
 

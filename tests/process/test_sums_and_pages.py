@@ -163,3 +163,4 @@ def test_a_search_by_score_ends_after_10000_hits_and_says_what_goes_further(clus
     cursor = search(cluster, body)["cursor"]
     assert "sorted by fields" in search(cluster, {"cursor": cursor}, status=400)["detail"]
     assert "sorted by fields" in cli.refused("search", "word", "--paged", "--snapshot=false", code=INVALID)
+    assert "--snapshot=false" in cli.refused("search", "--paged", "--snapshot", "false", code=INVALID)

@@ -109,6 +109,9 @@ TEST(element_conditions, that_are_malformed_are_refused_with_their_cause) {
   for (const auto& [filter, cause] : std::vector<std::pair<std::string, std::string>>{
            {"c.{by=ada", "never closed"},
            {R"(c.{by="ada})", "never closed"},
+           {"c:{by=ada}", "a dot before its brace"},
+           {R"(-c:{ by="ada" hidden=true })", "a dot before its brace"},
+           {"c{by=ada}", "a dot before its brace"},
            {"c.{}", "nothing inside these braces"},
            {"c.{by=}", "needs a value"},
            {"c.{(by=ada} hidden=true)", "never closed"},
@@ -223,6 +226,7 @@ TEST(ordered_strings, are_compared_by_their_bytes_at_any_length) {
   EXPECT_THAT(passing(s, R"(v>="m")"), ElementsAre(2, 4, 5));
   EXPECT_THAT(passing(s, "v>'true'"), ElementsAre(2));
   EXPECT_THAT(passing(s, R"(v BETWEEN "c" AND "n")"), ElementsAre(4));
+  EXPECT_THAT(passing(s, R"(v "c" TO "n")"), ElementsAre(4));
   EXPECT_THAT(passing(s, R"(v:["c" TO "n"])"), ElementsAre(4));
   EXPECT_THAT(search_in(s.index, filtering("v<cheap")).detail, HasSubstr("a string in quotation marks"));
 }
@@ -236,12 +240,26 @@ TEST(ordered_strings, are_refused_in_a_token_where_a_malformed_time_would_open_a
   EXPECT_EQ(s.answer(confined).total, 0U) << "a refused filter lets nothing pass";
 }
 
+TEST(ordered_strings, are_refused_for_a_field_of_times_but_not_for_a_title_that_is_a_date) {
+  const auto s = with_records({R"({"at":"2024-06-01","title":"2024-06-01"})", R"({"title":"notes"})"});
+  EXPECT_THAT(search_in(s.index, filtering(R"(at<"Invalid Date")")).detail, HasSubstr("the field has times"));
+  EXPECT_EQ(s.answer(filtering(R"(title<"m")")).total, 1U);
+}
+
 TEST(ordered_strings, do_not_let_a_change_take_a_word_for_a_time_or_digits_for_a_number) {
   const auto s = with_records({R"({"at":"2024-06-01","size":"9"})"});
-  EXPECT_THAT(s.answer(filtering(R"(at<"yesterday")")).warnings,
-              ElementsAre(HasSubstr("the field has times")));
   for (const auto* filter : {R"(at<"yesterday")", R"(size>"10")", R"(size>"")"})
-    EXPECT_THAT(search_in(s.index, changing(filter)).detail, HasSubstr("compares with a text")) << filter;
+    EXPECT_THAT(search_in(s.index, changing(filter)).detail, HasSubstr("is compared with the text"))
+        << filter;
+}
+
+TEST(strict_changes, refuse_to_exclude_or_to_order_by_the_text_of_a_missing_variable) {
+  const auto s = with_records({R"({"c":[{"u":"ada"}],"grade":"None"})"});
+  for (const auto* filter : {"-c.u=undefined", "-c.{u=undefined}", R"(c.u!="null")", R"(c.u<"undefined")"})
+    EXPECT_THAT(search_in(s.index, changing(filter)).detail, HasSubstr("a variable without a value"))
+        << filter;
+  for (const auto* filter : {"c.u=undefined", "-grade=None"})
+    EXPECT_EQ(search_in(s.index, changing(filter)).code, search_outcome::ok) << filter;
 }
 
 } // namespace

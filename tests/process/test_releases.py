@@ -140,9 +140,15 @@ def test_the_saved_vectors_of_the_release_are_read_and_its_text_is_indexed_again
     assert set(re.findall(r"rebuilding the (\w+)", log)) == {"text"}, log
 
 
-@pytest.mark.parametrize("words", sorted({*(words for words, _ in CORRECTIONS.values()), *CORRECTED.values()}))
+@pytest.mark.parametrize("words", sorted({words for words, _ in CORRECTIONS.values()}))
 def test_the_changelog_lists_each_corrected_answer(words):
     assert words in (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize("words", sorted(set(CORRECTED.values())))
+def test_each_test_that_the_check_of_compatibility_leaves_out_has_its_step_before_the_upgrade(words):
+    newest = (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8").split("\n### Before you upgrade\n")[1]
+    assert words in newest.split("\n### ")[0]
 
 
 def test_control_changed_data_is_found(tmp_path):

@@ -16,6 +16,10 @@ CODE = re.compile(r"(?<![\w`-])--[a-z][a-z-]*|\bTROUPE_\w+|\{\S*\}|\[\S*\]|(?<=i
 COLUMNS = 120
 # With this option, restore hands over to troupe-recover, which has a help of its own.
 OTHER_FORMS = {"restore": ["restore --new-dir"]}
+# A command that shares this many options with an earlier one refers to it, and does not describe them again.
+REPEATED_MIN = 4
+# An argument that is described like this, such as ID, is clear from the usage.
+OBVIOUS = re.compile(r"Id of the \w+\.")
 
 Help = collections.namedtuple("Help", "description usage sections")
 
@@ -60,11 +64,14 @@ def _option(left, description):
     is_option = left.startswith("-")
     value = re.sub(r"^\w+:(?=\{)|:(POSITIVE|NONNEGATIVE)$", "", found["value"]) if is_option else ""
     shown = f"{found['names'].replace(',', ', ')} {value.replace('UINT', 'NUMBER')}".strip()
+    # The usage shows the arguments that are needed, and some descriptions begin with the option.
+    needs = sorted(name for name in (found["needs"] or "").split()
+                   if name.startswith("-") and not description.lower().startswith(f"with {name}:"))
     notes = [_sentence(description),
              "Required." if found["required"] and is_option else "",
              f"Default: `{found['default']}`." if found["default"] else "",
              f"Variable: `{found['variable']}`." if found["variable"] else "",
-             _sentence("needs " + " and ".join(sorted(found["needs"].split()))) if found["needs"] else ""]
+             _sentence("needs " + " and ".join(needs)) if needs else ""]
     return [escaped(f"`{shown}`"), " ".join(filter(None, notes))]
 
 
@@ -72,28 +79,59 @@ def _options(shown):
     lines = [line for heading, its in shown.sections.items() if re.search("Positionals|[Oo]ptions", heading)
              for line in its]
     rows = [_option(*entry) for entry in _entries(lines) if not entry[0].startswith(("-h,", "--version"))]
-    return Table(["Option", "Meaning"], [row for row in rows if row[1]])
+    return Table(["Option", "Meaning"], [row for row in rows if row[1] and not OBVIOUS.fullmatch(row[1])])
 
 
-def _section(command):
+def _core(row):
+    return row[0], row[1].partition(" Needs ")[0]
+
+
+def _without_repeated(options, command, earlier):
+    """Returns the rows to show, and a sentence that names those which an earlier command shows.
+
+    `earlier` is {command: its rows}, and gains this command.
+    """
+    def same_as(other):
+        return [row for row in options.rows if row[0].startswith("`-") and _core(row) in map(_core, earlier[other])]
+
+    other = max(earlier, key=lambda name: len(same_as(name)), default=None)
+    repeated = same_as(other) if other else []
+    if len(repeated) < REPEATED_MIN:
+        repeated = []
+    earlier[command] = [row for row in options.rows if row not in repeated]
+    if not repeated:
+        return options, ""
+    *names, last = (f"`{row[0].strip('`').split()[0].rstrip(',')}`" for row in repeated)
+    return (Table(options.columns, earlier[command]),
+            f"{', '.join(names)} and {last} are as for [`{other}`](#{other.replace(' ', '-')}).")
+
+
+def _first_example(shown, command):
+    """Returns nothing if that example is the bare command, which the usage shows already."""
+    examples = textwrap.dedent("\n".join(shown.sections.get("Examples", [])))
+    first = re.split(r"\n(?=# )", examples)[0]
+    return "" if examples == first and first.endswith(f"$ {command}") else first
+
+
+def _section(command, earlier):
     """The commands that have others below them get no section of their own."""
     shown = help_of(command)
     if nested := shown.sections.get("Subcommands"):
-        return "\n\n".join(_section(f"{command} {name}") for name, _ in _entries(nested))
-    examples = textwrap.dedent("\n".join(shown.sections.get("Examples", [])))
+        return "\n\n".join(_section(f"{command} {name}", earlier) for name, _ in _entries(nested))
     summary, _, more = shown.description.partition("\n")
     description = " ".join(map(_sentence, [summary, more.replace("\n", " ")]))
-    options = _options(shown)
+    options, repeated = _without_repeated(_options(shown), command, earlier)
     parts = [f"### `{command}`",
              textwrap.fill(description, COLUMNS, break_on_hyphens=False),
-             "```text\n" + f"Usage: {shown.usage}\n\n{examples}".strip() + "\n```",
+             "```text\n" + f"Usage: {shown.usage}\n\n{_first_example(shown, command)}".strip() + "\n```",
              markdown(options) if options.rows else "",
-             *(_section(f"troupe {form}") for form in OTHER_FORMS.get(command.removeprefix("troupe "), []))]
+             textwrap.fill(repeated, COLUMNS, break_on_hyphens=False),
+             *(_section(f"troupe {form}", earlier) for form in OTHER_FORMS.get(command.removeprefix("troupe "), []))]
     return "\n\n".join(filter(None, parts))
 
 
 def contents():
-    top = help_of("troupe")
-    groups = {heading.lower(): "\n\n".join(_section(f"troupe {name}") for name, _ in _entries(lines))
+    top, earlier = help_of("troupe"), {}
+    groups = {heading.lower(): "\n\n".join(_section(f"troupe {name}", earlier) for name, _ in _entries(lines))
               for heading, lines in top.sections.items() if heading.endswith(" commands")}
     return {"options of troupe": _options(top), "options of trouped": _options(help_of("trouped")), **groups}

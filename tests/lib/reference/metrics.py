@@ -22,7 +22,7 @@ GROUPS = {
     "data": "",
 }
 # Their values depend on the cluster or its requests, or are too many to list.
-OPEN_LABELS = {"member", "version", "setting", "subject", "serial", "route", "method", "grpc_code",
+OPEN_LABELS = {"actor", "member", "version", "setting", "subject", "serial", "route", "method", "grpc_code",
                "grpc_method", "grpc_service", "grpc_type"}
 
 Family = collections.namedtuple("Family", "kind help labels")
@@ -67,9 +67,14 @@ def _label(name, values):
 
 
 def tables(families):
-    rows = collections.defaultdict(list)
+    rows, aliases = collections.defaultdict(list), []
     for name, family in sorted(families.items()):
         group = next(group for group, pattern in GROUPS.items() if re.search(pattern, name))
         labels = ", ".join(_label(*label) for label in sorted(family.labels.items()))
-        rows[group].append([f"`{name}`", family.kind, escaped(family.help), labels])
-    return {f"metrics {group}": Table(["Metric", "Type", "Meaning", "Labels"], its) for group, its in rows.items()}
+        if alias := re.fullmatch(r"The same as (\w+)", family.help):
+            aliases.append([f"`{name}`", f"`{alias[1]}`"])
+        else:
+            meaning = escaped(family.help) + (f". Labels: {labels}" if labels else "")
+            rows[group].append([f"`{name}`", family.kind, meaning])
+    return {"metrics aliases": Table(["Metric", "The same as"], aliases),
+            **{f"metrics {group}": Table(["Metric", "Type", "Meaning"], its) for group, its in rows.items()}}

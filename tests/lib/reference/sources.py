@@ -20,8 +20,10 @@ def settings():
     printed = subprocess.run([program("print_settings", "tests")], capture_output=True, encoding="utf-8", check=True)
     rows = collections.defaultdict(list)
     for line in printed.stdout.splitlines():
-        table, *cells = line.split("\t")
-        rows[table].append(cells)
+        table, key, default, allowed, meaning = line.split("\t")
+        # The default of a switch shows its range, and a table within a table has a section of its own.
+        if not re.fullmatch(r"The tables? `\S+`\.", meaning):
+            rows[table].append([key, default, "" if allowed == "`false` or `true`" else allowed, meaning])
     return {f"settings {name}": Table(["Key", "Default", "Range", "Meaning"], its) for name, its in rows.items()}
 
 

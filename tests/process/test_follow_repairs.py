@@ -92,7 +92,7 @@ def test_changes_of_a_detached_partition_and_renamed_labels_are_repaired(followe
 
 def test_a_follower_waits_while_its_table_is_restored_from_a_dump(copied):
     follower = copied.start("products")
-    copied.assert_equal("products")
+    copied.wait_said(follower, "following")
     copied.sql("ALTER TABLE products DROP CONSTRAINT products_pkey")
     copied.wait_said(follower, "refuses to update")
     copied.sql("DROP TABLE products; CREATE TABLE products AS SELECT generate_series(2, 10) AS id")

@@ -188,7 +188,8 @@ class OnMachine:
         self.machine.output(f"ls -d /var/lib/troupe/single {CONFIG}")
         self.machine.install(self.packages["troupe"])
         assert self.machine.output("troupe get greeting") == "hello", "what was removed comes back with its data"
-        self.machine.output("apt-get purge --yes troupe")
+        assert "is kept" in self.machine.output("apt-get purge --yes troupe")
+        self.machine.output("ls -d /var/lib/troupe/single && rm --recursive /var/lib/troupe")
         left = self.machine.output("find / -xdev -name '*troupe*' -not -path '/packages/*' -not -path '/proc/*' -not -path '*/python3/*' -not -path '*python3-troupe*' "
                                    "-not -path '/var/lib/postgresql/*' -not -path '*troupe-model-*' -not -path '/usr/share/troupe*' -not -path '/tmp/*'")
         assert left.strip() == "", left

@@ -1,6 +1,6 @@
 #include "formats/import/sync.hpp"
 
-#include <absl/strings/ascii.h>
+#include "base/key_prefix.hpp"
 
 #include <algorithm>
 
@@ -14,12 +14,6 @@ error file_has_changed() {
 
 range_query all_with_prefix(const std::string& prefix, bool keys_only) {
   return {.start = prefix, .end = prefix_end(prefix), .keys_only = keys_only, .at = {}};
-}
-
-/// Whether keys of other directories may have the prefix, as "shopping/1" has "shop".
-bool ends_within_word(std::string_view prefix) {
-  const auto last = static_cast<unsigned char>(prefix.back());
-  return last >= 0x80 || absl::ascii_isalnum(last);
 }
 
 } // namespace

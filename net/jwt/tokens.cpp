@@ -2,6 +2,8 @@
 
 #include "base/ascii.hpp"
 #include "base/excess.hpp"
+#include "base/key_prefix.hpp"
+#include "command/key_ranges.hpp"
 #include "command/limits.hpp"
 #include "formats/json/text.hpp"
 #include "formats/json/writer.hpp"
@@ -135,6 +137,11 @@ private:
     std::vector<std::string> prefixes;
     for (const auto& one : *list)
       prefixes.emplace_back(one.get_string().data(), one.get_string().size());
+    if (const auto open = std::ranges::find_if(prefixes, ends_within_word); open != prefixes.end())
+      return refuse(
+          "the token's prefix " + quoted_key(*open) +
+          " ends in a letter or digit, so it would also open the keys of a longer name; end it with "
+          "a delimiter such as /");
     claims.read = key_ranges{std::move(prefixes)};
   }
 

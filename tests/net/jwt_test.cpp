@@ -89,22 +89,23 @@ TEST(jwt, the_key_decides_the_algorithm) {
 }
 
 TEST(jwt, each_refusal_names_its_cause) {
-  EXPECT_EQ(problem_of(R"({"iss":"app","exp":1000.5,"read":["a"],"filter":"*","other":{"x":[]}})"), "");
+  EXPECT_EQ(problem_of(R"({"iss":"app","exp":1000.5,"read":["a/"],"filter":"*","other":{"x":[]}})"), "");
   const std::vector<std::pair<std::string, std::string>> payloads{
-      {R"({"exp":2000,"read":["a"],"filter":"*"})", "needs iss"},
-      {R"({"iss":"app","read":["a"],"filter":"*"})", "needs exp"},
-      {R"({"iss":"app","exp":"2000","read":["a"],"filter":"*"})", "needs exp"},
-      {R"({"iss":"app","exp":1000,"read":["a"],"filter":"*"})", "expired"},
-      {R"({"iss":"app","exp":90000,"read":["a"],"filter":"*"})", "24 hours"},
-      {R"({"iss":"app","exp":1e300,"read":["a"],"filter":"*"})", "24 hours"},
-      {R"({"iss":"app","exp":2000,"nbf":1500,"read":["a"],"filter":"*"})", "not valid before"},
+      {R"({"exp":2000,"read":["a/"],"filter":"*"})", "needs iss"},
+      {R"({"iss":"app","read":["a/"],"filter":"*"})", "needs exp"},
+      {R"({"iss":"app","exp":"2000","read":["a/"],"filter":"*"})", "needs exp"},
+      {R"({"iss":"app","exp":1000,"read":["a/"],"filter":"*"})", "expired"},
+      {R"({"iss":"app","exp":90000,"read":["a/"],"filter":"*"})", "24 hours"},
+      {R"({"iss":"app","exp":1e300,"read":["a/"],"filter":"*"})", "24 hours"},
+      {R"({"iss":"app","exp":2000,"nbf":1500,"read":["a/"],"filter":"*"})", "not valid before"},
       {R"({"iss":"app","exp":2000,"reed":["a"],"filter":"*"})", "needs read"},
       {R"({"iss":"app","exp":2000,"read":"a","filter":"*"})", "needs read"},
+      {R"({"iss":"app","exp":2000,"read":["a/","t/acme"],"filter":"*"})", "ends in a letter or digit"},
       {R"({"iss":"app","exp":2000,"read":[null],"filter":"*"})", "needs read"},
-      {R"({"iss":"app","exp":2000,"read":["a"],"filters":"a=1"})", "needs filter"},
-      {R"({"iss":"app","exp":2000,"read":["a"],"filter":""})", "needs filter"},
-      {R"({"iss":"app","exp":2000,"read":["a"],"filter":"bad"})", "filter is invalid: it is bad"},
-      {R"({"iss":"app","sub":7,"exp":2000,"read":["a"],"filter":"*"})", "needs sub"},
+      {R"({"iss":"app","exp":2000,"read":["a/"],"filters":"a=1"})", "needs filter"},
+      {R"({"iss":"app","exp":2000,"read":["a/"],"filter":""})", "needs filter"},
+      {R"({"iss":"app","exp":2000,"read":["a/"],"filter":"bad"})", "filter is invalid: it is bad"},
+      {R"({"iss":"app","sub":7,"exp":2000,"read":["a/"],"filter":"*"})", "needs sub"},
       {"[]", "payload is no JSON object"},
       {std::string(8'192, ' ') + "{}", "8"}};
   for (const auto& [payload, cause] : payloads)

@@ -150,11 +150,13 @@ def test_without_a_snapshot_any_node_goes_on_in_spite_of_changes(cluster):
 
 
 def test_a_cursor_that_holds_its_search_shows_another_caller_only_what_that_caller_may_read(cluster):
-    cursor = search(cluster, {"prefix": "rows/", "paged": True, "snapshot": False, "limit": 1})["cursor"]
-    token = new_signer(cluster).sign(["rows/0001"], filter="n>500")
+    values = {**rows("parts/a", 10), **rows("parts/b", 10)}
+    store(cluster, values)
+    cursor = search(cluster, {"prefix": "parts/", "paged": True, "snapshot": False, "limit": 1})["cursor"]
+    token = new_signer(cluster).sign(["parts/b/"], filter="n>500")
     page = search(cluster, {"cursor": cursor, "limit": 100}, token=token)
     assert [hit["key"] for hit in page["hits"]] == [
-        key for key, value in rows("rows").items() if key.startswith("rows/0001") and value["n"] > 500]
+        key for key, value in values.items() if key.startswith("parts/b/") and value["n"] > 500]
     search(cluster, {"cursor": cursor[:-9] + "A" + cursor[-9:]}, status=410)
 
 

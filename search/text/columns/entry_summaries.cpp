@@ -32,7 +32,9 @@ std::size_t gather_numbers(const column_of<T>& column, const slot_table& table,
     return size;
   }
   for (std::size_t at = 0; const auto one : members) {
-    if (slot(at) < one.slot && ++at < end && slot(at) < one.slot) at = column.first_of(table, one.slot, at);
+    // Mostly the next fact is the wanted one.
+    if (slot(at) < one.slot) ++at;
+    if (at < end && slot(at) < one.slot) at = column.first_of(table, one.slot, at);
     if (at == end) break;
     if (slot(at) == one.slot) take(one, at);
   }

@@ -32,7 +32,7 @@ def follow_readme(made, root):
     script = [f"ip link set lo up; {inside} {server} &", *(f"{inside} {command}" for command in commands)]
     said = call([*ISOLATED, "sh", "-e", "-c", "\n".join(script)], "the commands of README.txt", timeout=120)
     assert "the console is at http://127.0.0.1:8000/console/" in said and "helmet" in said, said
-    follow = subprocess.run([*ISOLATED, "sh", "-c", f"{inside} bin/troupe follow host=/absent --table t"],
+    follow = subprocess.run([*ISOLATED, "sh", "-c", f"{inside} bin/troupe follow 'host=/absent user=a' --table t"],
                             capture_output=True, text=True, check=False)
     assert "socket" in follow.stderr, f"libpq tries to connect: {follow}"
     print(f"  from unpacking to the search by meaning: {time.monotonic() - started:.1f} s", flush=True)

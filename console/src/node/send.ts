@@ -60,6 +60,8 @@ export function failureOf(error: unknown): Failure {
 }
 
 export interface Sending {
+  /** Takes the warnings of a write in place of the browser's log. */
+  onWarning?: (text: string) => void;
   signal?: AbortSignal;
   timeout?: number;
   /** In place of the session's. A refusal of it does not end the session. */
@@ -106,7 +108,8 @@ export async function withClient<T>(
   signal?.addEventListener("abort", cancel);
   try {
     const token = sending.token === undefined ? own?.secret : (sending.token ?? undefined);
-    return await call(new Client(NODE_URL, { timeout, token, fetch: impatientFetch(write, stop) }), stop.signal);
+    const options = { timeout, token, onWarning: sending.onWarning, fetch: impatientFetch(write, stop) };
+    return await call(new Client(NODE_URL, options), stop.signal);
   } catch (error) {
     if (stop.signal.aborted) throw stop.signal.reason;
     const failure = failureOf(error);

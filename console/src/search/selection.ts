@@ -47,7 +47,8 @@ async function passingFilter({ collection, prefix, filter = "" }: actions.Search
     warnings: dry.warnings ?? [],
     action: (patch) => actions.changeWhere(where, patch),
     change: (patch, onProgress, stop) =>
-      withClient(true, { signal: stop }, (db, signal) => {
+      // The outcome has the warnings too, and the page shows them.
+      withClient(true, { signal: stop, onWarning: () => undefined }, (db, signal) => {
         const all = { ...bound, signal, onProgress: ({ changed }: Outcome) => onProgress(changed) };
         return patch ? db.patchWhere({ ...all, patch }) : db.deleteWhere(all);
       }),

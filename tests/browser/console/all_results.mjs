@@ -56,6 +56,7 @@ export async function aJsonPatchChangesTheResultsThatItFits(visit) {
     const page = await openPatchDialog(visit, words);
     await confirm(page, "Patch 4 values");
     await sees(page, "2 values were patched. 2 values were left alone");
+    if (!words) await sees(page, "is neither an object nor an array");
     assert.deepEqual(await countsOf(visit), [1, 0, 1, 0, 0], words);
   }
   await putTickets(visit);

@@ -130,15 +130,18 @@ std::uint64_t fact_comparison::bits(std::span<const term_id> keywords) {
   }
   pacing_.spend(40 * keywords.size());
   if (known_.empty()) known_.resize(known_strings_max, {term_id{term_dictionary::none}, false});
-  return bits_where(keywords, [&](term_id one) {
+  const auto holds_for_keyword = [&](term_id one) {
     if (node_.tag == node_type::time)
       if (const auto second = keywords_.second(one)) {
         // Only within a second of the bound does the fraction matter.
         const auto time = static_cast<double>(*second) * 1e6;
         if (std::abs(time - node_.number.nearest) > 1e6) return holds(op_, time, node_.number.nearest);
       }
+    return holds_for_string(keywords_.text(one).view());
+  };
+  return bits_where(keywords, [&](term_id one) {
     auto& cached = known_[one % known_strings_max];
-    if (cached.first != one) cached = {one, holds_for_string(keywords_.text(one).view())};
+    if (cached.first != one) cached = {one, holds_for_keyword(one)};
     return cached.second;
   });
 }

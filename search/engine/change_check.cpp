@@ -138,8 +138,7 @@ bool change_check::lacks_value(const query_node& n, bool excludes) {
 }
 
 void change_check::check_string(const query_node& n, bool excludes) {
-  const bool is_ordered = n.op != query_node::comparison::equal && n.op != query_node::comparison::not_equal;
-  if ((excludes || is_ordered) && !n.implied && is_placeholder(n.text) &&
+  if ((excludes || compares_order(n)) && !n.implied && is_placeholder(n.text) &&
       !values_.has_string(n.field, n.text))
     return doubt("no value has the string " + quoted_key(n.text) + " in " + quoted_key(n.field) +
                      ", which may be left by a variable without a value",

@@ -71,7 +71,7 @@ public:
       visit(child, negated, is_required && n.tag == kind::all_of,
             is_choice ? n.children : std::span<const query_node>{});
     }
-    if (n.tag == kind::keyword && is_ordered(n)) check_order(n);
+    if (n.tag == kind::keyword && compares_order(n)) check_order(n);
     if (n.field.empty() ||
         (is_required && n.op != sign::not_equal && depth_ == scrutiny::of_search_with_hits))
       return;
@@ -89,7 +89,6 @@ private:
   using sign = query_node::comparison;
   using cause = misspelt_comparison::cause;
 
-  static bool is_ordered(const query_node& n) { return n.op != sign::equal && n.op != sign::not_equal; }
   std::size_t strings_max() const { return depth_ == scrutiny::of_change ? SIZE_MAX : 4'096; }
 
   void add(cause why, bool widens, const query_node& n, const std::string& text) {
@@ -111,7 +110,7 @@ private:
       return values_.find_string(n.field, left, [&](auto text) { return fits(text) || --left == 0; })
           .has_value();
     };
-    if (n.tag == kind::time && is_ordered(n))
+    if (n.tag == kind::time && compares_order(n))
       return has_string_that([](std::string_view text) { return parse_rfc3339(text).has_value(); });
     if (n.op == sign::not_equal && n.tag != kind::keyword && has.string)
       return has_string_that(
@@ -137,7 +136,7 @@ private:
     auto text = comparison_with(n, typed) + ", because the field has only " + listed_types(has);
     if (n.tag == kind::time && has.string)
       text += ", and no time such as 2024-06-01";
-    else if (!is_ordered(n) &&
+    else if (!compares_order(n) &&
              (has.string || (has.number && is_json_number(typed.value)) || (has.boolean && is_truth)))
       text += "; write " +
               comparison_with(
@@ -145,19 +144,27 @@ private:
     add(cause::type, negated, n, text);
   }
 
+  bool has_any_time(const std::string& field) const {
+    const auto is_time = [](std::string_view text) { return parse_rfc3339(text).has_value(); };
+    return values_.find_string(field, strings_max(), is_time).has_value();
+  }
+
+  /// A search is refused for this, and a title may be a date by chance.
+  bool has_mostly_times(const std::string& field) const {
+    constexpr std::size_t examined_strings_max = 16;
+    int lead_of_times = 0;
+    values_.find_string(field, examined_strings_max, [&](std::string_view text) {
+      lead_of_times += parse_rfc3339(text) ? 1 : -1;
+      return false;
+    });
+    return lead_of_times > 0;
+  }
+
   /// All times come before "yesterday", and "10" comes before "9".
   void check_order(const query_node& n) {
-    constexpr std::size_t examined_strings_max = 16;
     const bool is_change = depth_ == scrutiny::of_change;
-    // A search is refused for this, so most strings have to be times: a title may be a date by chance.
-    std::ptrdiff_t lead_of_times = 0;
-    values_.find_string(n.field, is_change ? strings_max() : examined_strings_max,
-                        [&](std::string_view text) {
-                          lead_of_times += parse_rfc3339(text) ? 1 : is_change ? 0 : -1;
-                          return is_change && lead_of_times > 0;
-                        });
     std::string why;
-    if (lead_of_times > 0)
+    if (is_change ? has_any_time(n.field) : has_mostly_times(n.field))
       why = "the field has times; write one such as 2024-06-01, or now-7d without quotation marks";
     else if (is_change && is_json_number(n.text) && values_.types_of(n.field).string)
       why = R"(as text "10" comes before "9")";
@@ -183,7 +190,7 @@ private:
   bool check_string(const query_node& n, bool negated) {
     constexpr std::size_t examined_max = 8;
     const auto has = values_.types_of(n.field);
-    if (is_ordered(n) || n.implied || !has.string || (n.tag == kind::number && has.number) ||
+    if (compares_order(n) || n.implied || !has.string || (n.tag == kind::number && has.number) ||
         (n.tag == kind::boolean && has.boolean))
       return false;
     if ((n.continues_list || depth_ != scrutiny::of_change) && ++examined_ > examined_max) return false;

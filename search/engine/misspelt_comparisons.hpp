@@ -21,6 +21,11 @@ struct misspelt_comparison {
   const query_node* node = nullptr; ///< Points into the filter.
 };
 
+/// Returns whether the sign of a comparison is `<`, `<=`, `>` or `>=`.
+inline bool compares_order(const query_node& n) {
+  return n.op != query_node::comparison::equal && n.op != query_node::comparison::not_equal;
+}
+
 /// How thoroughly the comparisons are examined.
 enum class scrutiny : std::uint8_t {
   of_search_with_hits, ///< As the next, but skips the conditions that all hits have met.

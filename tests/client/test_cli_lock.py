@@ -89,7 +89,21 @@ def test_the_command_is_killed_when_the_cluster_stops_answering(node, hold):
         os.kill(process.pid, signal.SIGCONT)
 
 
-def test_the_command_dies_with_the_holder(hold):
-    holder, command = hold("killed", "echo $$; exec sleep 600", "--ttl", "3s")
+def test_the_command_and_its_children_die_with_the_holder(hold):
+    holder, grandchild = hold("killed", STUBBORN, "--ttl", "10m")
     holder.kill()
-    wait_until(lambda: not runs(command), 30, "the command has ended")
+    wait_until(lambda: not runs(grandchild), 30, "the command's child has ended")
+
+
+def test_the_command_is_killed_when_the_lease_of_a_paused_holder_ends(hold):
+    holder, grandchild = hold("paused", STUBBORN, "--ttl", "3s")
+    holder.send_signal(signal.SIGSTOP)
+    wait_until(lambda: not runs(grandchild), 30, "the command's child has ended")
+    holder.send_signal(signal.SIGCONT)
+    assert holder.wait(30) == UNKNOWN
+
+
+def test_the_command_and_its_children_die_with_their_guard(hold):
+    holder, grandchild = hold("unguarded", STUBBORN, "--ttl", "10m")
+    os.kill(int(pathlib.Path(f"/proc/{holder.pid}/task/{holder.pid}/children").read_text()), signal.SIGKILL)
+    assert holder.wait(30) == 128 + signal.SIGKILL and not runs(grandchild)

@@ -42,9 +42,7 @@ void watch_stream::follow_if_possible(watch& one, const query_result& history) {
     return follow(one);
   }
   // Clients also watch from the revision that they have read. As in etcd, its puts are still there.
-  const bool from_newest = from == one.created && from == history.revision;
-  if (one.wanted.previous || !(quiet_after_first || from_newest))
-    return end_compacted(one.id, first_kept, {});
+  if (one.wanted.previous || !quiet_after_first) return end_compacted(one.id, first_kept, {});
   range_query written{one.wanted.start, one.wanted.end, UINT32_MAX, UINT32_MAX, false, false, oldest};
   written.filter.min_mod = from;
   read_for<query_result>(

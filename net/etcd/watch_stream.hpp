@@ -131,8 +131,8 @@ private:
   /// compacted, which destroys `one`. If only the previous values of its next revision are gone, those events
   /// are sent without them. If the events are gone too, it can go on when no client has compacted beyond that
   /// revision and the range has not been written from it on. It can also go on, unless it wants previous
-  /// values, when that revision's puts are the only such writes, or it has been the newest since the watch
-  /// was created: the puts are then read from the keys and sent as events, if they fit in one page.
+  /// values, when that revision's puts are the only such writes: they are then read from the keys and
+  /// sent as events, if they fit in one page.
   void follow_if_possible(watch& one, const query_result& history);
   /// Sends the events of `at`, which must be the revision after `one.complete`, without previous values, and
   /// then starts the feed. A client has compacted to this revision, so the values that it replaced are gone.

@@ -33,7 +33,8 @@ void captured_state::renumber(const renumbering& how) {
   certain = how.certain;
   state.meta.index = how.index;
   state.revision = state.compacted = how.revision;
-  deletions = deletion_summary{how.revision};
+  // No client has seen a state between the old revisions and the first new one, so it may watch from there.
+  deletions = deletion_summary{how.revision - 1};
 }
 
 const stored_embedding* captured_state::embedding_of(std::string_view key, const version& v) const {

@@ -126,8 +126,8 @@ public:
   /// Adds those of the other deletions that came after `after`, up to `last`. Visits about `work` versions,
   /// and returns the revision up to which it has come.
   revision_t add_deletions(deletion_summary& to, revision_t after, revision_t last, std::size_t work) const;
-  /// None if the range has too many versions to tell quickly.
-  std::optional<write_bounds> compacted_writes(std::string_view start, std::string_view end) const;
+  /// If the range has too many versions to tell quickly, the bounds are those of all keys.
+  write_bounds compacted_writes(std::string_view start, std::string_view end) const;
   /// For history_hold.
   void hold(revision_t at) { holds_.insert(at); }
   void release(revision_t at) { holds_.erase(holds_.find(at)); }

@@ -88,12 +88,13 @@ void key_space::close_read_view(revision_t floor) {
   read_view_floors_.erase(place);
 }
 
-std::optional<write_bounds> key_space::compacted_writes(std::string_view start, std::string_view end) const {
+write_bounds key_space::compacted_writes(std::string_view start, std::string_view end) const {
   write_bounds found{{}, deletions_.newest_in(start, end)};
   std::size_t checked = 0;
   for (auto [place, last] = index_->range(start, end); place != last; ++place)
     for (const version* v = place->newest; v; v = v->older) {
-      if (++checked > checked_versions_max) return std::nullopt;
+      if (++checked > checked_versions_max)
+        return {compacted_, std::max(found.last_deletion, std::min(last_deletion_, compacted_))};
       if (v->mod_revision > compacted_) continue;
       if (!v->tombstone()) found.last_put = std::max(found.last_put, v->mod_revision);
       if (is_deletion(*v)) found.last_deletion = std::max(found.last_deletion, v->mod_revision);

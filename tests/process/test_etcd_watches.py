@@ -149,6 +149,18 @@ def test_an_idle_cluster_keeps_the_deletions_of_its_newest_revision(make_cluster
             assert revisions(stream.events(1))[0] == newest
 
 
+def test_a_watch_from_a_newest_revision_whose_deletions_are_compacted_is_cancelled(make_cluster):
+    node = make_cluster(size=1, etcd=True, settings={"storage": {"history_keep_bytes": "4KiB"}}).start().nodes[0]
+    with GrpcClient(node.etcd_address) as client:
+        client.Put(key=b"large", value=b"x" * 100_000)
+        newest = client.DeleteRange(key=b"large").header.revision
+        older = f"/v1/kv/large?revision={newest - 2}"
+        wait_until(lambda: node.request("GET", older).status == 410, TIMEOUT, "a compaction")
+        with client.watch(key=b"large", start_revision=newest) as stream:
+            end = stream.next()
+            assert (end.canceled, end.compact_revision) == (True, newest + 1)
+
+
 def test_without_an_etcd_port_an_idle_cluster_compacts_a_deleted_value(make_cluster):
     node = make_cluster(size=1, settings={"storage": {"history_keep_time": "1s"}}).start().nodes[0]
     written = node.request("PUT", "/v1/kv/secret", b"value").json()["revision"]

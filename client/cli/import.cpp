@@ -66,7 +66,8 @@ result<importer::options> reading_options(const import_arguments& o, dump_lines&
   auto reading = o.reading;
   reading.prefix = o.prefix;
   reading.encoding = o.encoding;
-  if (o.replace || o.sync) reading.existing = importer::existing_records::replace;
+  if (o.sync) reading.existing = importer::existing_records::sync;
+  if (o.replace) reading.existing = importer::existing_records::replace;
   if (o.merge) reading.existing = importer::existing_records::merge;
   if (o.format) {
     const auto form = importer::parse_format(*o.format);

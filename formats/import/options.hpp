@@ -76,6 +76,7 @@ enum class former_vector : std::uint8_t { refuse, keep, drop };
 /// What becomes of a stored record whose key the file has too.
 enum class existing_records : std::uint8_t {
   update,  ///< It is overwritten, unless overwrite_check finds that this loses something.
+  sync,    ///< It is overwritten, unless it has a TTL or a lease.
   replace, ///< It is overwritten in any case.
   merge,   ///< It keeps the fields that the file's record lacks.
 };

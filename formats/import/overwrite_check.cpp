@@ -100,8 +100,8 @@ result<void> overwrite_check::add(const item& one, const description& about) {
   if (about.record_count == 0) return {};
   if (replaces()) {
     if (given_.vector != former_vector::refuse || !rights_.read.contains(one.key())) return {};
-  } else if (auto comparable = check_comparable(one, about); !comparable) {
-    return comparable;
+  } else if (!syncs()) {
+    if (auto comparable = check_comparable(one, about); !comparable) return comparable;
   }
   if (sample_.empty()) return {};
   const auto value = one.put()->value.view();
@@ -175,10 +175,10 @@ bool overwrite_check::compare(const query_result& page, std::size_t item, const 
   if (changes && has_vector && first_vector_.empty())
     first_vector_ = to_string(place{own->line}) + " changes " + quoted_key(stored.key);
   if (replaces()) return true;
-  auto found = changes ? loss_of(stored, *own, about) : std::nullopt;
-  if (!found && given_.existing == existing_records::update && page.end_of(item) != nullptr)
+  auto found = changes && !syncs() ? loss_of(stored, *own, about) : std::nullopt;
+  if (!found && given_.existing != existing_records::merge && page.end_of(item) != nullptr)
     found = loss{"would remove the TTL or lease of " + quoted_key(stored.key),
-                 about.key_field ? std::optional{merge_choice()} : std::nullopt};
+                 about.key_field && !syncs() ? std::optional{merge_choice()} : std::nullopt};
   if (found && losses_++ == 0) first_loss_ = {to_string(place{own->line}) + " " + found->text, found->remedy};
   return true;
 }

@@ -45,6 +45,7 @@ private:
   };
 
   bool replaces() const { return given_.existing == existing_records::replace; }
+  bool syncs() const { return given_.existing == existing_records::sync; }
   result<void> check_comparable(const item& one, const description& about) const;
   void visit_sample(const record_visitor& visit) const;
   void find_key_fields();

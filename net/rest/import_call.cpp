@@ -127,7 +127,8 @@ parsed<void> read_overwrite_parameters(const http_target& target, import_call& c
   auto merge = read_flag(target, "merge");
   if (!merge) return std::move(merge).response();
   auto& reading = call.reading;
-  if (*replace || call.sync) reading.existing = importer::existing_records::replace;
+  if (call.sync) reading.existing = importer::existing_records::sync;
+  if (*replace) reading.existing = importer::existing_records::replace;
   if (!*merge) return {};
   if (*replace || call.sync || reading.row_numbers || reading.vector == importer::former_vector::drop)
     return problem(problems::bad_parameter,

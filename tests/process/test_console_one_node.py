@@ -69,7 +69,8 @@ def test_the_console_imports_browses_and_edits_a_catalogue(play, make_cluster, s
                                       "formsOverwriteNoUnseenChange", "aSecondEnterOverwritesNothing",
                                       "signingOutEndsIt", "aSecondFileContinuesTheFirst",
                                       "rowNumbersOverwriteOnlyOnRequest", "anEncodingIsChosenByItsPreview",
-                                      "anExportedCsvImportsToTheSameRecords", "aSyncLeavesLaterChangesAlone"))
+                                      "anExportedCsvImportsToTheSameRecords", "aSyncLeavesLaterChangesAlone",
+                                      "aSyncRemovesATtlOnlyOnRequest"))
 def test_the_console_does_only_what_it_has_shown(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
     own.wait_feature_level(26)

@@ -64,12 +64,14 @@ def test_a_sync_writes_only_the_difference(node, load):
     untouched, before = node.request("GET", "/v1/kv/p/0").headers["ETag"], revision(node)
     file = table([*range(1_200), 9_000])
     counts = {"created": 1, "updated": 2, "unchanged": 1_198, "deleted": 1_300, "kept": 0}
+    with pytest.raises(Refused, match="would remove the TTL"):
+        load(file, prefix="p/", sync=True, max_deletes=1_300)
     with pytest.raises(Refused, match="max.deletes.1300"):
-        load(file, prefix="p/", sync=True)
-    planned = load(file, prefix="p/", sync=True, max_deletes=1_300, dry_run=True)["sync"]
+        load(file, prefix="p/", sync=True, replace=True)
+    planned = load(file, prefix="p/", sync=True, replace=True, max_deletes=1_300, dry_run=True)["sync"]
     assert (planned.pop("first_deleted")[0], planned.pop("revision"), planned) == ("p/1200", before, counts)
     assert revision(node) == before
-    assert load(file, prefix="p/", sync=True, max_deletes=1_300)["sync"] == counts
+    assert load(file, prefix="p/", sync=True, replace=True, max_deletes=1_300)["sync"] == counts
     assert node.request("GET", "/v1/kv?count=true").json()["count"] == 1_201
     assert node.request("GET", "/v1/kv/p/0").headers["ETag"] == untouched
     before = revision(node)

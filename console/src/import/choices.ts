@@ -9,17 +9,22 @@ const columnOf = (type: string) => type.slice(0, type.lastIndexOf("="));
 function groupOf([name, value]: Parameter): string {
   if (name === "type") return `type ${columnOf(value)}`;
   if (name === "point") return `point ${value}`;
-  if (["replace", "merge", "sync"].includes(name)) return "stored records";
+  if (["merge", "sync"].includes(name)) return "stored records";
   return name === "row_numbers" ? "key_field" : name;
 }
 
+const isConsent = ([name]: Parameter): boolean => name === "max_deletes" || name === "replace";
+
 /** The consent to delete or to replace was given for one reading of the file, so it goes with any change. */
 export const without = (choices: Parameter[], goes: (choice: Parameter) => boolean): Parameter[] =>
-  choices.filter((one) => !goes(one) && one[0] !== "max_deletes" && one[0] !== "replace");
+  choices.filter((one) => !goes(one) && !isConsent(one));
 
 /** An empty value, or the empty type, takes the choice back. */
 export function withChoice(choices: Parameter[], choice: Parameter): Parameter[] {
   const [name, value] = choice;
+  // A sync can need both consents.
+  if (isConsent(choice) && value !== "")
+    return [...choices.filter(([its]) => its !== name && !(name === "replace" && its === "merge")), choice];
   // Columns and keys belong to one table, and a sheet or an array to one file.
   const goes = (other: Parameter) =>
     groupOf(other) === groupOf(choice) ||

@@ -61,6 +61,18 @@ export async function aSyncLeavesLaterChangesAlone(visit) {
   assert.deepEqual(await stored(visit), theirs);
 }
 
+export async function aSyncRemovesATtlOnlyOnRequest(visit) {
+  await visit.request("POST", "/v1/import?collection=towns", "id,n\na,1\nb,1\nc,1\n");
+  await visit.request("PUT", "/v1/kv/towns/a?ttl=1h", { id: "a", n: 1 });
+  const page = await visit.open("n1", "import");
+  await chooseFile(page, "towns.csv", "id,n\na,1\nb,1\n");
+  await tick(page, "Sync").check();
+  await sees(page, "would remove the TTL");
+  await button(page, "Replace the stored records").click();
+  await button(page, "Import, and delete 1 key").click();
+  await sees(page, "2 results");
+}
+
 export async function anEncodingIsChosenByItsPreview(visit) {
   const page = await visit.open("n1", "import");
   await chooseFile(page, "towns.csv", Buffer.from("id,town\n1,Plze\xf2\n", "latin1"));

@@ -60,7 +60,11 @@ def sync(run, prefix, rows, unchanged="", drop=False):
     kept = old.get(prefix + unchanged)
     if kept and isinstance(kept.value, dict) and "id" in kept.value:
         new[prefix + unchanged] = Entry(kept.value) if kept.expiry else kept
-    if _import(run, new, "--sync", "--prefix", prefix, "--format=jsonl", "--max-deletes=100", drop=drop,
+    # Without --key-field, a stored record whose n happens to be its key would make that the key column.
+    options = ["--sync", "--prefix", prefix, "--format=jsonl", "--key-field=id", "--max-deletes=100"]
+    if any(old[key].expiry for key in old.keys() & new.keys()):
+        options.append("--replace")
+    if _import(run, new, *options, drop=drop,
                stdin=b"".join(as_bytes(entry.value) + b"\n" for entry in new.values())):
         run.model.delete(old.keys() - new.keys())
 

@@ -57,7 +57,7 @@ std::optional<refusal> check(const client_endpoint_options& o, request& r) {
   if (!decoded) return invalid(decoded.error());
   const auto* values = std::get_if<transaction>(&decoded->body);
   if (values && o.review) write->warnings = o.review(*values, {});
-  if (values && has_client_vectors(*values)) write->checks = checked_vectors::of_collections;
+  if (values && has_client_vectors(*values)) write->checks = checked_vectors::of_clients;
   return std::nullopt;
 }
 

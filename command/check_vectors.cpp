@@ -56,15 +56,11 @@ result<void> check_vectors(const transaction& write, checked_vectors which,
     if constexpr (std::same_as<Op, put_operation>) {
       fits = check_vectors(op, collections.model_of(op.key, of_cluster));
     } else if constexpr (std::same_as<Op, put_embedding_operation>) {
-      const auto& model = collections.model_of(op.key, of_cluster);
-      if (which == checked_vectors::all && !model.clients_make_vectors())
-        fits = takes_no_vector(op.key);
-      else if (which == checked_vectors::all ||
-               (which == checked_vectors::of_clients && &model == &of_cluster))
-        fits = check_vectors(op, model);
-      else if (&model != &of_cluster && model.clients_make_vectors())
-        // Zeros pass, because a backup may have them from a former metric.
-        fits = check_vectors(op, client_vectors(model.dimension, vector_metric::l2));
+      auto model = collections.model_of(op.key, of_cluster);
+      // Zeros pass then, because a backup may have them from a former metric.
+      if (which != checked_vectors::all) model.metric = vector_metric::l2;
+      fits = which == checked_vectors::all && !model.clients_make_vectors() ? takes_no_vector(op.key)
+                                                                            : check_vectors(op, model);
     }
     return !fits;
   });

@@ -21,7 +21,7 @@ struct write_warnings; // command/write_warnings.hpp
 
 /// Which vectors of a write have to fit. Otherwise a value is stored without its vector, and the result says
 /// so. `of_clients`: those of all keys that take vectors from clients.
-enum class checked_vectors : std::uint8_t { none, of_collections, of_clients, all };
+enum class checked_vectors : std::uint8_t { none, of_clients, all };
 
 /// A write: an encoded command (command/codec.hpp). These bytes go into the log, unless `embed` adds vectors.
 struct write_request {

@@ -1,7 +1,7 @@
 #pragma once
 
-// Refuses the vectors of a write that the cluster could not use. A node itself stores such a value without
-// its vector, since the model may change while a write is under way.
+// Refuses the vectors of a write that the cluster could not use. Unlike a node, it can do so before an import
+// has written anything, and it also refuses zeros where directions are compared.
 
 #include "client/cli/commands.hpp"
 #include "command/collection_table.hpp"

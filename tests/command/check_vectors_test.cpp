@@ -44,8 +44,8 @@ TEST(check_vectors, each_key_has_the_dimension_of_its_collection_or_of_the_clust
   EXPECT_EQ(complaint(given("a", {1, 2, 3}), checked_vectors::all, cluster), "");
   EXPECT_THAT(complaint(given("a", {1, 2}), checked_vectors::all, cluster),
               HasSubstr("has 2 numbers, and the vectors of this cluster have 3"));
-  EXPECT_EQ(complaint(given("a", {1, 2}), checked_vectors::of_collections, cluster), "");
-  EXPECT_THAT(complaint(given("own/a", {1, 2, 3}), checked_vectors::of_collections, cluster),
+  EXPECT_THAT(complaint(given("a", {1, 2}), checked_vectors::of_clients, cluster), HasSubstr("have 3"));
+  EXPECT_THAT(complaint(given("own/a", {1, 2, 3}), checked_vectors::of_clients, cluster),
               HasSubstr("its collection have 2"));
 }
 

@@ -11,11 +11,9 @@ namespace troupe {
 std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r) {
   const auto* write = std::get_if<write_request>(&r.body);
   if (!write || write->checks == checked_vectors::none) return std::nullopt;
-  // If the leader has not set this node's model, the vectors would be dropped, and only a C++ client would
-  // notice.
+  // If the leader has not set this node's model, the vectors would be dropped.
   const auto& configured = ctx.options.models.front();
-  const bool is_unset = configured.clients_make_vectors() && !ctx.facts.has_model &&
-                        write->checks != checked_vectors::of_collections;
+  const bool is_unset = configured.clients_make_vectors() && !ctx.facts.has_model;
   result<void> fits;
   const bool is_command = decode_in_pieces(write->command.view(), [&](const command& piece) {
     fits = check_vectors(std::get<transaction>(piece.body), is_unset ? checked_vectors::all : write->checks,

@@ -49,8 +49,9 @@ void search_dispatcher::accept(search_batch& batch) {
       one.token_filter = s.caller.filter();
     }
     if (s.listing) s.listing->token_filter = s.caller.filter();
-    resume_unless_kept(s.request);
-    if (auto problem = s.listing ? std::nullopt : check_search(s.request))
+    auto problem = resume_unless_kept(s.request);
+    if (!problem && !s.listing) problem = check_search(s.request);
+    if (problem)
       answers_.fail(s, std::move(*problem));
     else if (!s.request.cursor.empty())
       queue(std::make_shared<running_search>(running_search{std::move(s)}));
@@ -64,13 +65,23 @@ void search_dispatcher::accept(search_batch& batch) {
   want_tick();
 }
 
-void search_dispatcher::resume_unless_kept(search_request& request) {
-  if (request.cursor.empty() || check_search(request)) return;
+std::optional<search_result> search_dispatcher::resume_unless_kept(search_request& request) {
+  if (request.cursor.empty() || check_search(request)) return {};
   const auto place = kept_.parse(kept_part(request.cursor));
-  if (place && kept_.find(place->number, context_.now_ms()))
-    request.cursor.resize(kept_part(request.cursor).size());
-  else if (auto resumed = resumed_search(request))
+  const auto* kept = place ? kept_.find(place->number, context_.now_ms()) : nullptr;
+  auto resumed = kept != nullptr ? std::nullopt : resumed_search(request);
+  if (kept == nullptr && !resumed) return {};
+  // A gateway may have added these to confine its caller, who can send any cursor.
+  if (const auto& first = kept != nullptr ? kept->request : *resumed;
+      !first.prefix.starts_with(request.prefix) ||
+      (!request.collection.empty() && first.collection != request.collection))
+    return bad_search("cursor",
+                      "it belongs to another search, which is not within this prefix and collection");
+  if (resumed)
     request = *std::move(resumed);
+  else
+    request.cursor.resize(kept_part(request.cursor).size());
+  return {};
 }
 
 void search_dispatcher::run_ready() {

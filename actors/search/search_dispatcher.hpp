@@ -88,8 +88,9 @@ private:
   std::shared_ptr<const kept_results::entry> page_of(const routed_search& s,
                                                      const storage::access_rights& rights);
   /// If the results of the request's cursor are not kept here, replaces the request by the search that the
-  /// cursor holds, if any.
-  void resume_unless_kept(search_request& request);
+  /// cursor holds, if any. Returns a refusal if that search is not within the request's prefix and
+  /// collection.
+  std::optional<search_result> resume_unless_kept(search_request& request);
   /// Returns the cursor that follows a page of kept results, or none after the last. After a first page,
   /// keeps all hits for this party and these readable keys. If the hits were evicted meanwhile, the page
   /// still gets a cursor, whose use then fails.

@@ -219,8 +219,9 @@ inline constexpr auto scalars = std::to_array<parameter>({
      .reader = {kind::string, set_text<&r::cursor>},
      .schema = any_string,
      .meaning = paging_meaning,
-     .details = "Take it from an earlier response. All else but `limit`, `timeout`, "
-                "`vector_format` and `highlights=html` is then ignored.",
+     .details =
+         "Take it from an earlier response. It has to be within `prefix` and `collection`. All else but "
+         "`limit`, `timeout`, `vector_format` and `highlights=html` is ignored.",
      .option = {"continue an earlier paged search"}},
     {.name = "snapshot",
      .reader = {kind::boolean, set_flag<&r::snapshot>},

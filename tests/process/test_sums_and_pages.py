@@ -160,6 +160,15 @@ def test_a_cursor_that_holds_its_search_shows_another_caller_only_what_that_call
     search(cluster, {"cursor": cursor[:-9] + "A" + cursor[-9:]}, status=410)
 
 
+@pytest.mark.parametrize("snapshot", [True, False])
+def test_the_prefix_that_a_gateway_adds_confines_a_cursor(cluster, snapshot):
+    cursor = search(cluster, {"prefix": "rows/0", "paged": True, "snapshot": snapshot, "limit": 1})["cursor"]
+    for prefix in ("rows/", "rows/0"):
+        assert search(cluster, {"cursor": cursor, "prefix": prefix})["hits"]
+    for other in ({"prefix": "orders/"}, {"prefix": "rows/00"}, {"collection": "orders"}):
+        assert "another search" in search(cluster, {"cursor": cursor, **other}, status=400)["detail"]
+
+
 def test_a_search_by_score_ends_after_10000_hits_and_says_what_goes_further(cluster, cli):
     body = {"q": "word", "prefix": "rows/", "paged": True, "offset": 9_999, "limit": 1}
     cursor = search(cluster, body)["cursor"]

@@ -17,7 +17,7 @@ std::optional<std::int64_t> time_of(std::string_view text) {
 
 double microseconds_of(double number) {
   const auto size = std::abs(number);
-  return std::round(size < 1e11   ? number * 1e6
+  return std::round(size < 1e10   ? number * 1e6
                     : size < 1e14 ? number * 1e3
                     : size < 1e17 ? number
                                   : number / 1e3);

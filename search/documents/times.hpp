@@ -11,8 +11,9 @@ namespace troupe::search {
 
 /// Returns the Unix time of a text, or nothing if parse_rfc3339() does not accept it.
 std::optional<std::int64_t> time_of(std::string_view text);
-/// Returns the Unix time of a number, whose unit it guesses: seconds below 1e11, then milliseconds,
-/// microseconds from 1e14 on, and nanoseconds from 1e17 on. That is right for the years 1974 to 5137.
+/// Returns the Unix time of a number, whose unit it guesses: seconds below 1e10, then milliseconds,
+/// microseconds from 1e14 on, and nanoseconds from 1e17 on. The first bound is so low for dates of birth in
+/// milliseconds, of which it misreads only those within 116 days of the beginning of 1970.
 double microseconds_of(double number);
 /// Returns the same time in milliseconds, clamped to ±1e14.
 std::int64_t time_of(double number);

@@ -189,6 +189,14 @@ TEST(time_buckets, agree_with_filters_around_1970_and_2106_and_within_a_second_o
   EXPECT_EQ(s.answer(counting({"v"}, "v>2024-12-31T23:59:59.5Z")).total, 3U);
 }
 
+TEST(time_buckets, read_dates_of_birth_around_1970_as_milliseconds) {
+  const auto s = store_of({"-47347200000", "63072000000", "9999999999"});
+  EXPECT_THAT(entries_of(s, {.field = "v", .by = "year"}),
+              ElementsAre("1968-01-01T00:00:00Z<=v<1969-01-01T00:00:00Z 1",
+                          "1972-01-01T00:00:00Z<=v<1973-01-01T00:00:00Z 1",
+                          "2286-01-01T00:00:00Z<=v<2287-01-01T00:00:00Z 1"));
+}
+
 TEST(time_buckets, are_open_at_the_ends_of_the_calendar) {
   const auto s = store_of({R"("0001-01-01T00:00:00Z")", R"("9999-12-31T23:59:59Z")", "1e300"});
   EXPECT_THAT(entries_of(s, {.field = "v", .by = "year"}),

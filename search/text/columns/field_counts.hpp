@@ -56,9 +56,8 @@ struct facet_counts {
 /// Returns the first entries of a facet: as many as it asks for, or fewer if they exceed
 /// limits::search_answer_bytes_max. Values that are equal by its order and in their counts come by type
 /// (numbers, booleans, strings) and value. A string that spells a number or boolean which is counted too, as
-/// "20" does, counts as that value. It fails for an unknown zone, and where the
-/// figures would mislead. Precondition: check_search() accepts
-/// the facet.
+/// "20" does, counts as that value. It fails for an unknown zone, and where the figures would mislead.
+/// Precondition: check_search() accepts the facet.
 result<facet_counts> count_facet(std::span<const counted_slots> all, pace pacing, const facet_request& facet);
 
 } // namespace troupe::search

@@ -185,7 +185,8 @@ int run(const arguments& given) {
       "\n%s is the folder of %s in the new cluster %s: %llu keys.\n"
       "Revisions and log indexes go on from %llu, terms from %llu.\n"
       "recoveries.log in it says so. The old folders are as they were: keep them.\n"
-      "Start %s with it as data_dir, then add nodes with EMPTY folders. The old folders cannot join.\n",
+      "Start %s with it as data_dir, then add nodes with EMPTY folders. The old folders cannot join.\n"
+      "The lost writes may have revoked users, tokens or signing keys: revoke those again.\n",
       order.output.c_str(), best.node.name.c_str(), order.cluster.to_string().c_str(),
       static_cast<unsigned long long>(built->keys), static_cast<unsigned long long>(built->revision.value),
       static_cast<unsigned long long>(built->term.value), best.node.name.c_str());
@@ -234,7 +235,8 @@ int run(const restore_arguments& given) {
   if (!built) return report(built.error(), "restore");
   std::printf("%s is the folder of %s in the new cluster %s: %llu keys, as in the backup.\n"
               "Revisions and log indexes go on from %llu.\n"
-              "Start %s with it as data_dir, then add nodes with EMPTY folders.\n",
+              "Start %s with it as data_dir, then add nodes with EMPTY folders.\n"
+              "Users, tokens and signing keys are as in the backup: revoke again what was revoked since.\n",
               order.output.c_str(), given.self.id.name.c_str(), order.cluster.to_string().c_str(),
               static_cast<unsigned long long>(built->keys),
               static_cast<unsigned long long>(built->revision.value), given.self.id.name.c_str());

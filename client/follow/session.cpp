@@ -128,7 +128,10 @@ result<void> session::start() {
     confirmed_ = has_same_data ? *former.reached : **confirmed;
   } else {
     if (auto stored = store_position(0); !stored) return stored;
-    user_.note("creating the slot " + slot_.name() + ", which waits for the open transactions");
+    user_.note(
+        "creating the slot " + slot_.name() +
+        ", which waits for the open transactions. While no follower runs, the slot makes PostgreSQL keep "
+        "its log, so use --remove when you stop for good");
     const auto first = slot_.renew();
     if (!first) return first.error();
     comparison_due_ = confirmed_ = *first;

@@ -40,7 +40,7 @@ class Figures:
         self.slowest_ms = _combined(max, (ms for name, ms in self.p99_ms.items() if name in WITH_SMALL_GOAL))
 
 
-def of(ours: Figures, release: Figures | None, alone: bool) -> list[tuple[str, float, float]]:
+def of(ours: Figures, other: Figures | None, alone: bool) -> list[tuple[str, float, float]]:
     """Returns the name, the value and the highest allowed value of each goal. NaN meets no goal."""
     goals: list[tuple[str, float, float]] = [
         ("elections", ours.elections, 0), ("lost leases", ours.lost_leases, 0), ("failed requests", ours.failed, 0),
@@ -50,6 +50,6 @@ def of(ours: Figures, release: Figures | None, alone: bool) -> list[tuple[str, f
         small_ms = ours.entry_ms if ours.entry_ms > SMALL_MS else SMALL_MS
         goals.append((f"{Renewal.name} p99", ours.renewal_ms, RENEWAL_MS))
         goals += [(f"{name} p99", ours.p99_ms.get(name, math.nan), small_ms) for name in WITH_SMALL_GOAL]
-        if release and not math.isnan(release.work_seconds):
-            goals.append(("work against the release", ours.work_seconds / release.work_seconds, WORK_RATIO))
+        if other and not math.isnan(other.work_seconds):
+            goals.append(("work against the other commit", ours.work_seconds / other.work_seconds, WORK_RATIO))
     return goals

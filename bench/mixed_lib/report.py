@@ -8,7 +8,7 @@ from figures import Row, rounded
 from . import goals
 from .goals import Figures
 from .small_clients import CLIENTS, SearchedWrite
-from .stores import OURS, RELEASE
+from .stores import OTHER, OURS
 from .trial import Result
 
 BySystem = Mapping[str, Figures]
@@ -74,7 +74,7 @@ def verdicts(loads: Mapping[str, BySystem], together: str) -> tuple[str, bool]:
     cells: dict[str, dict[str, str]] = {}
     all_met = True
     for load, systems in loads.items():
-        for name, value, most in goals.of(systems[OURS], systems.get(RELEASE), load != together):
+        for name, value, most in goals.of(systems[OURS], systems.get(OTHER), load != together):
             all_met &= value <= most
             shown = f"{_exact(value)} <= {_exact(most)}" if value <= most else f"{_exact(value)} > {_exact(most)} !"
             cells.setdefault(load, {})[name] = shown
@@ -85,7 +85,7 @@ def verdicts(loads: Mapping[str, BySystem], together: str) -> tuple[str, bool]:
 
 
 def row(title: str, systems: BySystem) -> Row:
-    """A cell has the figures of this tree, of the release, and of etcd if it has the load."""
+    """A cell has the figures of this tree, and of etcd if it has the load."""
     def each(cell: Callable[[Figures], str]) -> str:
         return " / ".join(map(cell, systems.values()))
 

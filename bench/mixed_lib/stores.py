@@ -15,7 +15,7 @@ from compare_lib.systems import Etcd, Troupe
 from . import model
 from .wire import Peer
 
-OURS, RELEASE, ETCD = "troupe", "0.5.0", "etcd"
+OURS, OTHER, ETCD = "troupe", "other commit", "etcd"
 DISCARDED = re.compile(rb"indexer: .*(rebuilding the index|the indexes do not fit)")
 LEADERSHIP = re.compile(r" (raft: |link: down|slow turn: actor=(raft|peer_link))")
 LONGEST_TURN = re.compile(r'^troupe_actor_longest_turn_seconds\{actor="([^"]+)"\} (\S+)$', re.MULTILINE)

@@ -28,7 +28,8 @@ def _build(name: str, options: argparse.Namespace) -> Build:
 def _watchers(options: argparse.Namespace) -> Row:
     count = options.watchers
     title = f"puts/s beside {count:,} idle watchers"
-    system = Troupe(options.folder / "watched", {"limits": {"connections": count + 1_000}})
+    # Watches may take seven eighths of the connections.
+    system = Troupe(options.folder / "watched", {"limits": {"connections": count * 8 // 7 + 1_000}})
     with system, contextlib.ExitStack() as watching:
         system.load(options.keys)
 

@@ -27,18 +27,17 @@ async function press(page, operationId, texts) {
   await openSectionOf(page, operationId);
   const operation = page.locator(`.opblock[id$="-${operationId}"]`);
   const line = operation.locator(".opblock-summary-control");
-  await line.click();
+  // A click of the mouse first waits for the page to stand still, which takes a quarter of the time.
+  await line.dispatchEvent("click");
   // Execute appears before Swagger UI has read the operation, and sends nothing while a required body is missing.
   await operation.locator(".responses-table").first().waitFor();
-  const tryItOut = operation.getByRole("button", { name: "Try it out" });
-  if (await tryItOut.isVisible()) await tryItOut.click();
   for (const [name, text] of Object.entries(texts))
     await operation.locator(`tr[data-param-name="${name}"] input`).fill(text);
-  await operation.getByRole("button", { name: "Execute" }).click();
+  await operation.locator("button.execute").click();
   const answer = operation.locator(".live-responses-table tr.response");
   const status = await answer.locator(".response-col_status").textContent();
   const body = await answer.locator("pre").first().textContent();
-  await line.click(); // closes it, so that the page stays short
+  await line.dispatchEvent("click"); // closes it, so that the page stays short
   return { status, body };
 }
 

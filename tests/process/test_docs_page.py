@@ -1,10 +1,10 @@
 """A newcomer at the page /docs of the cluster that deploy/quickstart starts: a real browser presses Execute."""
 
 import json
-import shutil
 import subprocess
 
 import pytest
+from support.browser import chromium
 from support.cluster import http_request
 from support.programs import CHECKOUT
 from support.quickstart import Checkout
@@ -30,11 +30,10 @@ def node(tmp_path_factory):
 
 def press_execute(node, *presses, page="/docs"):
     """Presses Execute on each (operation, {parameter: text to type}), and returns the answers that the page shows."""
-    browser = shutil.which("chromium")
-    assert browser, "chromium is missing: deploy/install-dependencies --tests installs it"
+    browser = chromium()
     script = CHECKOUT / "tests" / "browser" / "press_execute.mjs"
     command = ["node", script, browser, f"http://localhost:{node}{page}", json.dumps(presses)]
-    # Swagger UI takes about two seconds of CPU time for a press.
+    # Swagger UI takes about a second of CPU time for a press.
     done = subprocess.run(command, capture_output=True, text=True, timeout=300 + 10 * len(presses), check=False)
     assert done.returncode == 0, done.stderr
     return json.loads(done.stdout)

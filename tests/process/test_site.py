@@ -12,6 +12,7 @@ import threading
 import urllib.parse
 
 import pytest
+from support.browser import chromium
 from support import page_examples
 from support.mock_server import MockServer
 from support.programs import CHECKOUT
@@ -94,8 +95,7 @@ def test_a_linked_source_file_is_a_page_but_no_search_result(site):
 
 
 def test_search_and_the_copy_button_work_without_another_host(site):
-    browser = shutil.which("chromium")
-    assert browser, "chromium is missing: deploy/install-dependencies --tests installs it"
+    browser = chromium()
     steps = page_examples.steps_of((CHECKOUT / "docs/guides/keys.md").read_text(encoding="utf-8"))
     # Choose a command that continues over several lines without a backslash, and has output.
     step = next(step for step in steps if re.search(r"[^\\]\n", step.command) and step.shown.strip("…\n"))

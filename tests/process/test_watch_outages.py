@@ -2,11 +2,11 @@
 
 import contextlib
 import json
-import shutil
 import signal
 import subprocess
 
 import pytest
+from support.browser import chromium
 from support.cluster import http_connection
 from support.deadline import wait_until
 from support.preload import slow_sync
@@ -17,8 +17,7 @@ class EventSource:
     """A real client, which has opened the stream of all changes on a node."""
 
     def __init__(self, kind, node, folder):
-        browser = shutil.which("chromium")
-        assert browser, "chromium is missing: deploy/install-dependencies --tests installs it"
+        browser = chromium()
         script = CHECKOUT / "tests" / "browser" / "follow_stream.mjs"
         command = ["node", script, f"{node.url}/v1/watch?prefix=", *([browser] if kind == "chromium" else [])]
         self.path = folder / "events"

@@ -38,7 +38,8 @@ describe("a page of another origin", LIMIT, () => {
     await db.access.putUser("shop", { roles: ["shop"] });
     token = (await db.access.createToken("shop")).secret;
     await startBackend();
-    browser = await launch(execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim());
+    const path = execFileSync("sh", ["-c", "command -v chromium-headless-shell"], { encoding: "utf8" });
+    browser = await launch(path.trim());
     endings.unshift(() => browser.close());
     page = await browser.newPage();
   });

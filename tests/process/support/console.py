@@ -2,12 +2,12 @@
 
 import contextlib
 import json
-import shutil
 import signal
 import subprocess
 
 import pytest
 
+from .browser import chromium
 from .programs import CHECKOUT
 
 CONTROLS = {
@@ -21,8 +21,7 @@ CONTROLS = {
 @contextlib.contextmanager
 def console_browser():
     """Yields run(scenario, on), which raises if the scenario fails, and leaves all nodes of that cluster running."""
-    browser = shutil.which("chromium")
-    assert browser, "chromium is missing: deploy/install-dependencies --tests installs it"
+    browser = chromium()
     command = ["node", CHECKOUT / "tests" / "browser" / "console" / "driver.mjs", browser]
 
     def exchange(message):

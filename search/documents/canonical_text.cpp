@@ -5,6 +5,8 @@
 #include <unicode/bytestream.h>
 #include <unicode/normalizer2.h>
 
+#include <cstdint>
+
 namespace troupe::search {
 
 std::string to_nfc(std::string_view text) {

@@ -149,12 +149,17 @@ private:
     return values_.find_string(field, strings_max(), is_time).has_value();
   }
 
-  /// A search is refused for this, and a title may be a date by chance.
-  bool has_mostly_times(const std::string& field) const {
+  /// A search is refused for this, and a title may be a date by chance. Times that begin with their year and
+  /// month do not count if they are compared with a month such as "2024-06", which orders them rightly.
+  bool has_mostly_times(const query_node& n) const {
     constexpr std::size_t examined_strings_max = 16;
+    const auto is_month = [](std::string_view text) {
+      return text.size() == 7 && parse_rfc3339(std::string{text} + "-01");
+    };
+    const bool by_month = is_month(n.text);
     int lead_of_times = 0;
-    values_.find_string(field, examined_strings_max, [&](std::string_view text) {
-      lead_of_times += parse_rfc3339(text) ? 1 : -1;
+    values_.find_string(n.field, examined_strings_max, [&](std::string_view text) {
+      lead_of_times += parse_rfc3339(text) && !(by_month && is_month(text.substr(0, 7))) ? 1 : -1;
       return false;
     });
     return lead_of_times > 0;
@@ -164,7 +169,7 @@ private:
   void check_order(const query_node& n) {
     const bool is_change = depth_ == scrutiny::of_change;
     std::string why;
-    if (is_change ? has_any_time(n.field) : has_mostly_times(n.field))
+    if (is_change ? has_any_time(n.field) : has_mostly_times(n))
       why = "the field has times; write one such as 2024-06-01, or now-7d without quotation marks";
     else if (is_change && is_json_number(n.text) && values_.types_of(n.field).string)
       why = R"(as text "10" comes before "9")";

@@ -246,6 +246,13 @@ TEST(ordered_strings, are_refused_for_a_field_of_times_but_not_for_a_title_that_
   EXPECT_EQ(s.answer(filtering(R"(title<"m")")).total, 1U);
 }
 
+TEST(ordered_strings, may_be_months_for_times_that_begin_with_theirs) {
+  const auto s = with_records(
+      {R"({"at":"2024-05-31","sent":"Fri, 31 May 2024 12:00:00 GMT"})", R"({"at":"2024-06-01T08:00:00Z"})"});
+  EXPECT_EQ(s.answer(filtering(R"(at>"2024-06")")).total, 1U);
+  EXPECT_THAT(search_in(s.index, filtering(R"(sent>"2024-06")")).detail, HasSubstr("the field has times"));
+}
+
 TEST(ordered_strings, do_not_let_a_change_take_a_word_for_a_time_or_digits_for_a_number) {
   const auto s = with_records({R"({"at":"2024-06-01","size":"9"})"});
   for (const auto* filter : {R"(at<"yesterday")", R"(size>"10")", R"(size>"")"})

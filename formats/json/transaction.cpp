@@ -1,5 +1,6 @@
 #include "formats/json/transaction.hpp"
 
+#include "base/json_number.hpp"
 #include "formats/json/documents.hpp"
 #include "formats/json/members.hpp"
 #include "formats/json/operations.hpp"

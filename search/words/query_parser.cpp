@@ -8,6 +8,7 @@
 #include "search/words/filter_array.hpp"
 #include "search/words/query_leaf.hpp"
 #include "search/words/query_lexer.hpp"
+#include "search/words/query_scanner.hpp"
 
 #include <algorithm>
 #include <optional>

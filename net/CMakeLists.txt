@@ -41,7 +41,7 @@ endforeach()
 
 troupe_library(rest FOLDERS transport SOURCES ${http_sources} ${rest_sources} ${mcp_sources}
   ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp PRECOMPILED values
-  LINKS troupe::formats troupe::jwt troupe::secrets troupe::tls Boost::url)
+  LINKS troupe::formats troupe::jwt troupe::secrets troupe::tls Boost::url spdlog::spdlog)
 add_dependencies(troupe_rest troupe_console)
 
 # troupe::etcd_schema: the messages of etcd's protocol. troupe::etcd_translation: they in troupe's terms and as JSON,

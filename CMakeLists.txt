@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 4.4)
-project(troupe VERSION 0.7.0 LANGUAGES C CXX)
+project(troupe VERSION 0.8.0 LANGUAGES C CXX)
 # What the programs print. Between releases it is the next release with "-dev".
-set(TROUPE_VERSION ${PROJECT_VERSION})
+set(TROUPE_VERSION ${PROJECT_VERSION}-dev)
 # For dpkg and pkg-config, which sort only a tilde before the release.
 string(REPLACE "-" "~" TROUPE_PACKAGE_VERSION ${TROUPE_VERSION})
 

@@ -17,4 +17,4 @@ images:
   # No image is published: build deploy/Dockerfile, push it to your registry, and name it here.
   - name: troupe
     newName: registry.invalid/troupe
-    newTag: 0.7.0
+    newTag: 0.8.0-dev

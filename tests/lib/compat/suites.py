@@ -73,57 +73,7 @@ SUITES = (
 )
 
 # Tests of the release that a deliberate break makes fail: (suite, test) -> words of the break's entry in CHANGELOG.md.
-CORRECTED = {
-    **{("scripts", f"test_cli_files.py::test_{name}"): "any text in UTF-16 without a byte order mark" for name in (
-        *(f"input_files_write_the_same_values_in_every_encoding[{case}]"
-          for case in ("bulk lines", "bulk body", "bulk array", "bulk item", "txn")),
-        "a_password_file_gives_the_same_password_in_every_encoding[utf-16-be]",
-        "a_token_is_read_from_any_file_and_from_the_variable")},
-    ("scripts", "test_cli_import.py::test_a_dry_run_needs_no_cluster"): "It says so if no cluster answers",
-    **{(suite, "test_cli_help.py::test_the_examples_run_against_a_node"): "the setting `model_file`"
-       for suite in ("cli", "scripts")},
-    **{("scripts", test): "The refusal of invalid JSON shows the text" for test in (
-        "test_cli_import.py::test_lines_with_key_and_value_are_read_as_a_dump_by_default",
-        *(f"test_cli_files.py::test_a_mistake_is_named_with_its_place_in_the_file[{case}]"
-          for case in ("body", "body without indent", "array", "lines", "txn")))},
-    ("javascript-new-library", "algolia.test.mjs::keep troupe's language of filters as the default, with a hint"):
-        "InstantSearch's `filters` is read as Algolia does",
-    **{(suite, "test_python_keys.py::test_keys_end_by_themselves"): "a put with `ttl=keep` of an absent key"
-       for suite in ("python", "python-new-library")},
-    **{(suite, "test_cli_clusters.py::test_restoring_a_backup_with_users_warns_only_without_access_control"):
-       "refuse to load the keys of a cluster with access control" for suite in ("cli", "scripts")},
-    ("backup", "test_backup.py::test_without_a_quorum_only_a_stale_backup_works"):
-        "refuse to load the keys of a cluster with access control",
-    ("python-unit", "test_watch.py::test_an_iteration_with_a_timeout_can_go_on"):
-        "A watch without a start revision begins at the call",
-    **{(suite, test): words for suite in ("javascript", "javascript-new-library") for test, words in (
-        ("algolia.test.mjs::give counts that are called exhaustive only if the node has counted exactly",
-         "Groups and facets over several collections are exact"),
-        ("keys.test.mjs::returns each value as it was written, by every route",
-         "bytes that hold a JSON object have fields"),
-        ("search_options.test.mjs::gives InstantSearch as many hits as a facet has counted, with and without partial "
-         "matches", "Partial matches are added below 10 complete ones"))},
-    ("scripts", "test_cli.py::test_search_refuses_what_is_wrong"): "It is answered, and no longer refused",
-    **{("javascript-new-library", test): "`facet_stats` also has `count`, `sum` and `avg`" for test in (
-        "search.test.mjs::highlights matches at JavaScript string indices, and keeps 64-bit integers exact",
-        "search_options.test.mjs::returns exact facet statistics for 64-bit integers")},
-    **{test: "The Python and JavaScript clients need nodes of 0.6.0 or later" for test in (
-        *(("python-unit", f"test_vectors.py::test_{name}") for name in (
-            "an_older_node_gets_vectors_as_lists_and_values_unchanged",
-            "a_retry_with_vectors_as_lists_keeps_its_idempotency_key",
-            "a_retry_returns_to_base64_if_its_idempotency_key_is_taken",
-            "a_lost_write_stays_unknown_if_an_older_node_refuses_the_retry")),
-        ("python-unit",
-         "test_search_options.py::test_collection_settings_work_with_an_older_node_that_lacks_the_new_ones"),
-        *(("javascript-new-library", f"vectors.test.mjs::{name}") for name in (
-            "reach an older node as lists, with the same idempotency key and values",
-            "are sent as base64 again if a lost write has taken the idempotency key",
-            "leave a lost write in doubt if an older node refuses them")),
-        *(("javascript-new-library", f"search_options.test.mjs::{name}") for name in (
-            "sends older nodes no new settings",
-            "ignores aroundLatLng with a warning for an index without points, and for an older node",
-            "searches the values of a facet itself if the node is older")))},
-}
+CORRECTED = {}
 
 
 @dataclasses.dataclass

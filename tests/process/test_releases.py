@@ -39,10 +39,11 @@ def name_of(recording):
 
 
 def test_every_release_is_recorded():
-    assert {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.6.0+fixes"} <= set(releases())
+    assert {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.6.0+fixes", "0.7.0"} <= set(releases())
     oldest_first = list(reversed(releases()))
-    data_sets = ("", "indexed", "tuned", "agents")
-    of_many = {RELEASES / one / data_set for since, data_set in enumerate(data_sets, 1) for one in oldest_first[since:]}
+    first_release_of = {"": "0.2.0", "indexed": "0.3.0", "tuned": "0.4.0", "agents": "0.5.0", "disk": "0.7.0"}
+    of_many = {RELEASES / one / data_set for data_set, first in first_release_of.items()
+               for one in oldest_first[oldest_first.index(first):]}
     of_one = {RELEASES / one / data_set.DIRECTORY for one, data_set in OF_ONE_RELEASE.items()}
     assert set(RECORDINGS) == of_many | of_one
     assert {(recording, opening) for recording in of_many for opening in OPENINGS} < set(ONE_NODE)

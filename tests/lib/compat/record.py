@@ -8,15 +8,15 @@ from support.cluster import Cluster
 from support.other_commit import run
 from support.programs import CHECKOUT
 
-from . import agent_data, basic_data, earlier_model_data, first_data, held_cluster, indexed_data, lagging_cluster
-from . import tuned_data
+from . import agent_data, basic_data, disk_data, earlier_model_data, first_data, held_cluster, indexed_data
+from . import lagging_cluster, tuned_data
 from .caller import Caller
 from .recording import OPENINGS, RELEASES, archived_name, asking, opened, replay, start_empty, troupe
 
 # A data set is a module with its DIRECTORY in that of the release, write() and ask_everything(). It may have further
 # settings in STORAGE, other settings in EMBEDDING, fewer OPENINGS, a number of NODES, and install() for what the server
 # needs. Those of the first list have a feature LEVEL, and are recorded for every release that has it.
-DATA_SETS = (basic_data, indexed_data, tuned_data, agent_data)
+DATA_SETS = (basic_data, indexed_data, tuned_data, agent_data, disk_data)
 OF_ONE_RELEASE = {"0.1.0": first_data, "0.2.0": lagging_cluster, "0.5.0": held_cluster,
                   "0.6.0+fixes": earlier_model_data}
 SETTINGS = {

@@ -4,7 +4,6 @@
 #include "command/answer_size.hpp"
 #include "command/check_vectors.hpp"
 #include "command/describe_command.hpp"
-#include "command/earlier_clients.hpp"
 #include "command/request_limits.hpp"
 #include "config/member.hpp"
 #include "messages/turn_times.hpp"
@@ -27,7 +26,7 @@ std::optional<refusal> invalid(const error& why) {
 /// that kind of refusal.
 refusal too_old(feature_level of_client) {
   return {of_client >= levels::access_control ? refusal_kind::forbidden : refusal_kind::invalid, 0,
-          "this client is too old: the node serves clients of troupe 0.6.0 and later; upgrade the client"};
+          "this client is too old: the node serves clients of troupe 0.7.0 and later; upgrade the client"};
 }
 
 /// Refuses node ids and addresses that no node can have.
@@ -73,7 +72,6 @@ using client = client_endpoint_state::client;
 constexpr std::size_t message_bytes = 1u << 20;
 
 void hold(client& c, answer a, bool open) {
-  if (c.level < levels::lossless_writes) fit_to_level_24(a);
   auto bytes = estimate_size(a.body).total();
   c.held_bytes += bytes;
   c.held.push_back({std::move(a), bytes, open});
@@ -221,6 +219,13 @@ void check_aside(client_endpoint_pointer self, std::vector<request> writes, std:
   });
 }
 
+void refuse_too_old(client_endpoint_pointer self, client& c, std::string_view requests) {
+  if (c.sent == 0) spdlog::warn("client: refused a client that is older than troupe 0.7.0; upgrade it");
+  for (const auto id : request_ids(requests))
+    hold(c, {id, too_old(c.level)}, false);
+  send_held(self, c);
+}
+
 void accept_requests(client_endpoint_pointer self, const client_requests& batch) {
   auto& s = self->state;
   auto sender = self->current_sender();
@@ -241,21 +246,15 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   if (stuck) return;
   std::string_view payload = batch.payload;
   const auto from = sender_of(s.options, take_token(payload), is_trusted);
+  if (client->level < client_level_oldest) return refuse_too_old(self, *client, payload);
   auto requests = decode_requests(payload);
   if (!requests) return spdlog::warn("client: dropped a batch: {}", requests.error().detail);
-
-  if (client->level < client_level_oldest && client->sent == 0)
-    spdlog::warn("client: refused a client that is older than troupe 0.6.0; upgrade it");
 
   request_batch out;
   std::vector<request> unchecked;
   const auto unchecked_before = s.unchecked_bytes;
   std::size_t checked_bytes = 0;
   for (auto& r : *requests) {
-    if (client->level < client_level_oldest) {
-      hold(*client, {r.id, too_old(client->level)}, false);
-      continue;
-    }
     r.from = from;
     const auto bytes = command_bytes_in(r);
     const bool is_checked = !s.options.side_worker || bytes == 0 || is_refused(s.options, from) ||

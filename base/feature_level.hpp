@@ -19,64 +19,40 @@ using feature_level = unsigned;
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
 inline constexpr feature_level feature_level_newest = 30;
-/// The level of release 0.6.0. A node admits no peer that does not know it, sends at least at this level, and
+/// The level of release 0.7.0. A node admits no peer that does not know it, sends at least at this level, and
 /// takes the writes of clients only once it is in force. So only stored data needs conditions on lower
 /// levels.
-inline constexpr feature_level feature_level_floor = 24;
-/// The level of release 0.6.0. A C++ client and a node work together if both know it, whatever level is in
+inline constexpr feature_level feature_level_floor = 30;
+/// The level of release 0.7.0. A C++ client and a node work together if both know it, whatever level is in
 /// force in the cluster.
-inline constexpr feature_level client_level_oldest = 24;
+inline constexpr feature_level client_level_oldest = 30;
 
-/// The level that brought each feature. Features that came together share a number.
+/// The level that brought each feature. Features that came together share a number. Those that changed only
+/// messages need no name below the floor.
 namespace levels {
 
-inline constexpr feature_level shared_memory_quota = 2;
 inline constexpr feature_level eviction = 2; ///< of old sessions and proposers
-inline constexpr feature_level leader_leases = 2;
 inline constexpr feature_level counters = 3;
 inline constexpr feature_level range_deletion = 4;
-inline constexpr feature_level plain_search = 4; ///< syntax, typos, sorting, corrections
-inline constexpr feature_level min_similarity = 5;
 inline constexpr feature_level expiry = 6; ///< TTLs and leases
 inline constexpr feature_level access_control = 7;
-inline constexpr feature_level checked_renewals = 8;
-inline constexpr feature_level initial_administrator = 9;
 inline constexpr feature_level embedding_settings = 9; ///< prefixes, passage size, retries
-inline constexpr feature_level lease_time_left = 9;
-inline constexpr feature_level search_warnings = 10;   ///< and browsing, and several sort keys
 inline constexpr feature_level rich_transactions = 10; ///< range reads, nesting, previous values
-inline constexpr feature_level range_count = 10;
 inline constexpr feature_level merge_patch = 10;
-inline constexpr feature_level result_pages = 11; ///< distinct, chosen fields, several searches at once
-inline constexpr feature_level directories = 11;  ///< listings by a delimiter, and the versions of a key
-inline constexpr feature_level node_reports = 11;
 inline constexpr feature_level collections = 11;
-inline constexpr feature_level certificate_users = 11;
 inline constexpr feature_level evictable_tokens = 11;
-inline constexpr feature_level memory_reports = 12; ///< resident memory by part, and its limit
-inline constexpr feature_level slow_disk_reports = 12;
 inline constexpr feature_level unique_lease_ids = 12;   ///< among clusters
 inline constexpr feature_level kept_vectors = 13;       ///< and vectors in reads
 inline constexpr feature_level compaction_records = 14; ///< of clients' compactions, and of dropped deletions
 inline constexpr feature_level access_edits = 15;       ///< and ranges in roles
 inline constexpr feature_level revision_skips = 15;
 inline constexpr feature_level places = 16; ///< and boosts, rules, parts of words, collation, HTML fields
-inline constexpr feature_level replica_checks = 17; ///< and reports of backups
 inline constexpr feature_level shared_leases = 18;
 inline constexpr feature_level sealed_compactions = 18; ///< storage::key_space::seal()
 inline constexpr feature_level certificate_names = 18;  ///< colons, and administrators without a password
-inline constexpr feature_level address_reports = 18;
-inline constexpr feature_level backup_flushes = 18;
 inline constexpr feature_level values_on_disk = 19; ///< snapshots without values, and hashes of checksums
-inline constexpr feature_level read_replicas = 20;
-inline constexpr feature_level groups = 21; ///< and cut totals, and the matches for changes by filter
 inline constexpr feature_level html_text = 21;
 inline constexpr feature_level collection_models = 22;
-inline constexpr feature_level retrieval = 22; ///< passages, vectors of hits, `like`, `keys`, `ef`
-/// Clients ask for strict changes by filter, and say that they have left out the prefix of a collection.
-inline constexpr feature_level guarded_changes = 23;
-/// Voters tell their peers while committed entries wait to be applied.
-inline constexpr feature_level apply_backlogs = 24;
 /// A write keeps what it does not name: settings, vectors, a TTL, the rest of a record. And numeric compares.
 inline constexpr feature_level lossless_writes = 25;
 /// More passages, the prompts of a model, and the values that had been skipped for their size or type.
@@ -85,7 +61,6 @@ inline constexpr feature_level search_defaults = 25; ///< A client can turn them
 /// And a first administrator whose token does not expire.
 inline constexpr feature_level remembered_archive = 26;
 inline constexpr feature_level definition_tags = 27; ///< conditional changes of users, roles and collections
-inline constexpr feature_level search_plans = 28;    ///< in the answers to clients
 inline constexpr feature_level signing_keys = 29;
 inline constexpr feature_level json_patch = 30;
 inline constexpr feature_level aggregations = 30; ///< buckets and statistics, and pages without a snapshot

@@ -110,8 +110,7 @@ public:
                                                  std::chrono::milliseconds timeout = renew_request{}.timeout);
   /// Ends a lease, and deletes its keys at one revision. failure_kind::conflict: there is no such lease.
   result<lease_revoked> revoke_lease(lease_id lease);
-  /// The leases after `after`, ascending by number, at most limits::leases_at_once_max. Their `left_ms` is -1
-  /// below feature level 9.
+  /// The leases after `after`, ascending by number, at most limits::leases_at_once_max.
   result<std::vector<lease_status>> leases(lease_id after = {});
 
   /// A successful result has the code ok. Other outcomes are failures: invalid (names the part of the search
@@ -122,13 +121,12 @@ public:
   /// Up to 32 searches without cursors, at one revision, which is as fresh as the most demanding of them
   /// asks. If one fails, all do.
   result<std::vector<search_result>> search_many(std::vector<search_request> searches);
-  /// Lets the nodes embed again the values that search_status::failed counts. failure_kind::conflict below
-  /// feature level 9.
+  /// Lets the nodes embed again the values that search_status::failed counts.
   result<command_result> retry_embeddings();
-  /// Raises the revision to at least this one, and drops the history. Needs feature level 15.
+  /// Raises the revision to at least this one, and drops the history.
   result<command_result> skip_to_revision(revision_t revision);
   /// Creates a collection, or replaces its settings. failure_kind::conflict: the prefix overlaps that of
-  /// another one, there are too many, or the cluster is below feature level 11.
+  /// another one, or there are too many.
   result<command_result> put_collection(std::string name, collection_settings settings);
   /// Its keys stay. failure_kind::conflict: there is no such collection.
   result<command_result> remove_collection(std::string name);

@@ -8,20 +8,12 @@ namespace troupe::client {
 
 namespace {
 
-/// Returns whether a part of the search would be lost on its way to a node of this level.
-bool is_too_new(const search_request& search, feature_level level) {
-  if (level >= feature_level_newest) return false;
-  const auto sent = decode<search_request>(encode(search, level), "search", level);
-  return !sent || encode(*sent, feature_level_newest) != encode(search, feature_level_newest);
-}
-
-/// Returns whether a part of the request would be lost at the level that every node knows.
-bool needs_later_level(const call_body& body) {
-  if (const auto* search = std::get_if<search_request>(&body))
-    return is_too_new(*search, client_level_oldest);
-  const auto* read = std::get_if<read_request>(&body);
-  const auto* range = read ? std::get_if<range_query>(&read->body) : nullptr;
-  return range && range->only_client_vectors;
+/// Returns whether a part of a search would be lost on its way to a node of this level.
+bool is_too_new(const call_body& body, feature_level level) {
+  const auto* search = std::get_if<search_request>(&body);
+  if (search == nullptr || level >= feature_level_newest) return false;
+  const auto sent = decode<search_request>(encode(*search, level), "search", level);
+  return !sent || encode(*sent, feature_level_newest) != encode(*search, feature_level_newest);
 }
 
 } // namespace
@@ -40,7 +32,7 @@ cluster_id linked_node::belongs_to(cluster_id cluster) {
 }
 
 bool linked_node::must_wait(const open_call& c) const {
-  if (level_ == 0 && needs_later_level(c.body)) return true;
+  if (level_ == 0 && is_too_new(c.body, client_level_oldest)) return true;
   return awaits_cluster() && !std::holds_alternative<status_request>(c.body);
 }
 
@@ -48,9 +40,7 @@ std::optional<call_result> linked_node::result_without_sending(const open_call& 
   if (!c.command && leases_.writes_to_former(c.body))
     return failure{failure_kind::conflict,
                    "the lease belongs to a cluster that was replaced by another one; nothing was applied"};
-  // What level 25 has added only asks for the behaviour that the nodes before it have anyway.
-  if (const auto* search = std::get_if<search_request>(&c.body);
-      search && level_ != 0 && is_too_new(*search, std::max(level_, levels::search_defaults)))
+  if (level_ != 0 && is_too_new(c.body, level_))
     return failure{failure_kind::invalid, "the node's version is too old for an option of this search"};
   const auto* renew = std::get_if<renew_leases_request>(&c.body);
   if (renew && !renew->ids.empty() && leases_.without_former(*renew).ids.empty()) return query_result{};

@@ -234,7 +234,7 @@ void take_answers(self_pointer self, std::string_view payload) {
                           current->second.remote == caf::actor_cast<caf::actor_addr>(self->current_sender());
   if (is_current && !payload.empty() && level_of_answers(payload) < client_level_oldest) {
     const auto why = "the node at " + current->second.where.to_string() +
-                     " is older than troupe 0.6.0; upgrade it, or use the client of its own release";
+                     " is older than troupe 0.7.0; upgrade it, or use the client of its own release";
     s.tracker.node_is_too_old(why);
     s.book->failed(current->second.where, now_ms());
     s.tracker.link_down(current->first, why);

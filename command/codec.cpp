@@ -3,6 +3,7 @@
 #include "command/command_archive.hpp"
 
 #include <algorithm>
+#include <numeric>
 
 namespace troupe {
 
@@ -160,8 +161,20 @@ std::string encode_requests(const std::vector<request>& batch, feature_level lev
   return encode_batch(batch, level);
 }
 result<std::vector<request>> decode_requests(std::string_view bytes) {
-  // Release 0.1.0 had no levels, and wrote 0. Its requests are read too, so that they can be refused.
-  return decode_batch<std::vector<request>>(bytes, "requests", 0);
+  return decode_batch<std::vector<request>>(bytes, "requests", feature_level_first);
+}
+
+std::vector<std::uint64_t> request_ids(std::string_view bytes) {
+  constexpr std::size_t header_bytes = 1 + sizeof(std::uint32_t) + sizeof(std::uint64_t);
+  constexpr std::size_t request_bytes_min = sizeof(request::id) + sizeof(request::timeout_ms) + 1;
+  if (bytes.size() < header_bytes) return {};
+  input_archive header{bytes.substr(1)};
+  std::uint32_t count{};
+  std::uint64_t first{};
+  header & count & first;
+  std::vector<std::uint64_t> ids(std::min<std::size_t>(count, bytes.size() / request_bytes_min));
+  std::iota(ids.begin(), ids.end(), first);
+  return ids;
 }
 
 std::string with_token(std::string_view token, std::string_view requests) {

@@ -145,10 +145,10 @@ void serialize(Archive& ar, command_result& v, unsigned) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, get_query& v, unsigned level) {
+void serialize(Archive& ar, get_query& v, unsigned) {
   ar& v.key;
   ar& v.at;
-  if (level >= levels::kept_vectors) ar& v.vectors;
+  ar& v.vectors;
 }
 template <class Archive>
 void serialize(Archive& ar, range_query& v, unsigned level) {
@@ -159,18 +159,17 @@ void serialize(Archive& ar, range_query& v, unsigned level) {
   ar& v.keys_only;
   ar& v.reverse;
   ar& v.at;
-  if (level >= levels::range_count) ar& v.count;
-  if (level < levels::rich_transactions) return;
+  ar& v.count;
   ar& v.sort;
   ar& v.filter;
-  if (level >= levels::kept_vectors) ar& v.vectors;
+  ar& v.vectors;
   if (level >= levels::lossless_writes) ar& v.only_client_vectors;
 }
 template <class Archive>
-void serialize(Archive& ar, lease_query& v, unsigned level) {
+void serialize(Archive& ar, lease_query& v, unsigned) {
   serialize_bounded(ar, v.ids, limits::leases_at_once_max);
   ar& v.after;
-  if (level >= levels::lease_time_left) ar& v.with_time_left;
+  ar& v.with_time_left;
 }
 template <class Archive>
 void serialize(Archive& ar, lease_keys_query& v, unsigned) {
@@ -232,16 +231,18 @@ void serialize(Archive& ar, query_result& v, unsigned) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, write_request& v, unsigned level) {
+void serialize(Archive& ar, write_request& v, unsigned) {
   ar& v.command;
   ar& v.embed;
-  if (level >= levels::guarded_changes) ar& v.omits_prefix;
+  bool reserved = false;
+  ar& reserved;
+  if (reserved) throw archive_error("a reserved byte that is not 0");
 }
 template <class Archive>
-void serialize(Archive& ar, read_request& v, unsigned level) {
+void serialize(Archive& ar, read_request& v, unsigned) {
   ar& v.body;
   ar& v.mode;
-  if (level >= levels::rich_transactions) ar& v.wait_for_revision;
+  ar& v.wait_for_revision;
 }
 template <class Archive>
 void serialize(Archive&, status_request&, unsigned) {}
@@ -304,14 +305,14 @@ void serialize(Archive& ar, value_usage& v, unsigned) {
   ar& v.failed_reads;
 }
 template <class Archive>
-void serialize(Archive& ar, node_usage& v, unsigned level) {
+void serialize(Archive& ar, node_usage& v, unsigned) {
   ar& v.disk_free_bytes;
   ar& v.disk_size_bytes;
   ar& v.log_bytes;
   ar& v.resident_bytes;
-  if (level >= levels::memory_reports) ar& v.memory;
-  if (level >= levels::slow_disk_reports) ar& v.disk_slow;
-  if (level >= levels::values_on_disk) ar& v.values;
+  ar& v.memory;
+  ar& v.disk_slow;
+  ar& v.values;
 }
 template <class Archive>
 void serialize(Archive& ar, member_progress& v, unsigned) {
@@ -401,13 +402,14 @@ void serialize(Archive& ar, backup_part& v, unsigned) {
   ar& v.bytes;
 }
 template <class Archive>
-void serialize(Archive& ar, answer& v, unsigned level) {
+void serialize(Archive& ar, answer& v, unsigned) {
   ar& v.id;
   ar& v.body;
   // Not with the result itself, whose encoding is also that of sessions and snapshots.
   auto* written = std::get_if<command_result>(&v.body);
-  if (written) ar & written->warnings;
-  if (written && level >= levels::lossless_writes) ar & written->cause;
+  if (written == nullptr) return;
+  ar & written->warnings;
+  ar & written->cause;
 }
 
 } // namespace troupe

@@ -12,12 +12,12 @@ namespace troupe {
 struct get_query {
   std::string key;
   std::optional<revision_t> at; ///< none: the newest
-  bool vectors = false;         ///< asks for query_result::vectors. Part of feature level 13
+  bool vectors = false;         ///< asks for query_result::vectors
 
   friend bool operator==(const get_query&, const get_query&) = default;
 };
 
-/// Whether a range_query asks for query_result::count. Part of feature level 10.
+/// Whether a range_query asks for query_result::count.
 enum class count_mode : std::uint8_t { none = 0, with_items = 1, only = 2 };
 
 /// Keys k with start <= k < end (empty end: no upper bound), in byte order.
@@ -30,7 +30,7 @@ struct range_query {
   bool reverse = false; ///< from the largest key down
   std::optional<revision_t> at;
   count_mode count = count_mode::none;
-  // Part of feature level 10. A page that is sorted by something else than the key cannot be continued.
+  // A page that is sorted by something else than the key cannot be continued.
   sort_target sort = sort_target::key;
   revision_filter filter = {}; ///< does not change the count
   bool vectors = false;        ///< as in get_query; they count towards bytes_max
@@ -45,12 +45,12 @@ struct range_query {
   friend bool operator==(const range_query&, const range_query&) = default;
 };
 
-/// Which leases exist. Part of feature level 6.
+/// Which leases exist.
 struct lease_query {
   /// These; empty: all after `after`, ascending by id, at most limits::leases_at_once_max.
   std::vector<lease_id> ids;
   lease_id after;
-  /// Asks for lease_status::left_ms, which only the leader knows. Part of feature level 9.
+  /// Asks for lease_status::left_ms, which only the leader knows.
   bool with_time_left = false;
   /// Leases have no history.
   static constexpr std::optional<revision_t> at{};
@@ -58,7 +58,7 @@ struct lease_query {
   friend bool operator==(const lease_query&, const lease_query&) = default;
 };
 
-/// The keys that hang on a lease, in byte order, without their values. Part of feature level 6.
+/// The keys that hang on a lease, in byte order, without their values.
 struct lease_keys_query {
   lease_id lease;
   std::string after;          ///< only keys behind this one
@@ -69,8 +69,7 @@ struct lease_keys_query {
 };
 
 /// A range in which keys are grouped into directories. A key belongs to one if `delimiter` occurs in it
-/// behind its first `prefix_bytes` bytes; the directory is the key up to and with that occurrence. Part of
-/// feature level 11.
+/// behind its first `prefix_bytes` bytes; the directory is the key up to and with that occurrence.
 struct directory_query {
   std::string start;
   std::string end; ///< empty: no upper bound
@@ -85,7 +84,7 @@ struct directory_query {
   friend bool operator==(const directory_query&, const directory_query&) = default;
 };
 
-/// The versions of a key that the history still has, newest first. Part of feature level 11.
+/// The versions of a key that the history still has, newest first.
 struct versions_query {
   std::string key;
   std::optional<revision_t> before;      ///< only those that were written earlier

@@ -32,8 +32,6 @@ struct write_request {
   /// What the asked node has found out about the values; null: nothing. Never encoded.
   std::shared_ptr<const write_warnings> warnings = {};
   checked_vectors checks = checked_vectors::none; ///< never encoded
-  /// A client of feature level 23 or 24 says so that a change of a collection keeps its prefix.
-  bool omits_prefix = false;
 
   friend bool operator==(const write_request&, const write_request&) = default;
 };
@@ -41,8 +39,7 @@ struct write_request {
 struct read_request {
   query body;
   consistency mode = consistency::linearizable;
-  /// False: a revision that does not exist yet is answered at once, with query_outcome::future. Part of
-  /// feature level 10.
+  /// False: a revision that does not exist yet is answered at once, with query_outcome::future.
   bool wait_for_revision = true;
 
   friend bool operator==(const read_request&, const read_request&) = default;
@@ -100,8 +97,7 @@ struct backup_request {
 };
 
 /// Renews leases: each gets its full length again, counted from the arrival of the request at the leader.
-/// Answered with a query_result, whose `leases` are those that exist and were renewed. Part of feature
-/// level 6.
+/// Answered with a query_result, whose `leases` are those that exist and were renewed.
 struct renew_leases_request {
   std::vector<lease_id> ids; ///< at most limits::leases_at_once_max
 

@@ -103,7 +103,6 @@ struct search_request {
   /// Set by read_sort() where its text may also be the name of one field, such as "short desc". If a readable
   /// value has that field, this key replaces all others.
   std::optional<sort_key> literal_sort = {};
-  // The members below are part of feature level 11.
   std::string collection = {}; ///< empty: all keys
   /// Of the values that are equal in this field only the first is a hit. Total and facets count such groups.
   std::string distinct = {};
@@ -116,7 +115,6 @@ struct search_request {
   std::optional<std::uint32_t> fill = {};
   /// Searches that are answered with this one, at the same revision. See command/several_searches.hpp.
   std::vector<search_request> further = {};
-  // The members below are part of feature level 16.
   /// In place of `min_similarity`: one that fits the model, or else the stored vectors.
   bool auto_similarity = false;
   /// `fill` also counts the values that the filter excludes, as its default does.
@@ -125,7 +123,6 @@ struct search_request {
   std::optional<geo_box> box = {};
   std::vector<std::string> boosts = {}; ///< beside those of the collection; see command/ranking_options.hpp
   std::string collation = {};           ///< of `sort`, in place of the collection's
-  // The members below are part of feature level 21.
   /// With `distinct`: the hits of each group, at most limits::group_size_max. See search_hit::group_hits.
   std::optional<std::uint32_t> group_size = {};
   /// As `relevant`, but only the values that pass the filter decide what is near.
@@ -135,7 +132,6 @@ struct search_request {
   /// on, whatever rules hide. search_result::cursor is then the key at which the list continues, and a hit
   /// has the type `json` if it is read as JSON.
   std::optional<std::string> matches_from = {};
-  // The members below are part of feature level 22.
   std::uint32_t passages = 0; ///< semantic and hybrid: so many of each hit, at most limits::hit_passages_max
   /// In place of `vector`: that of this key, which the caller may read. The key is no hit.
   std::optional<std::string> like = {};
@@ -145,7 +141,7 @@ struct search_request {
   bool text_fallback = false;           ///< hybrid: searches by words alone while the model is unavailable
   bool is_embedded = false;             ///< the node has made `vector` of `query`. Never encoded
 
-  /// With `matches_from`, this refuses a filter that matches words. It is part of feature level 23.
+  /// With `matches_from`, this refuses a filter that matches words.
   bool strict = false;
   // The members below are part of feature level 25.
   /// Plain: a value that lacks only stop words counts as having all the words. None stands for true.
@@ -221,7 +217,7 @@ struct search_explanation {
   double vector_score = 0;
   std::uint32_t vector_rank = 0; ///< from 1; 0: not among the vector hits
   std::uint32_t passage = 0;     ///< number of the nearest passage, from 0
-  /// The scores above are those before these. Part of feature level 16.
+  /// The scores above are those before these.
   std::vector<score_factor> boosts = {};
 
   friend bool operator==(const search_explanation&, const search_explanation&) = default;
@@ -247,13 +243,11 @@ struct search_hit {
   double score = 0;
   std::vector<search_snippet> highlights;
   std::optional<search_explanation> explanation;
-  // The members below are part of feature level 16.
   std::optional<double> distance = {}; ///< in metres, from search_request::near to its nearest point
   bool pinned = false;                 ///< by a rule of its collection
-  // The members below are part of feature level 21, and need search_request::group_size.
+  // The members below need search_request::group_size.
   std::uint64_t group_count = 0;           ///< the matches in its group, with itself
   std::vector<search_hit> group_hits = {}; ///< those that follow it in its group
-  // The members below are part of feature level 22.
   std::vector<search_passage> passages = {}; ///< the best first
   blob vectors = {}; ///< for decode_vectors(), with search_request::include_vectors; empty: it has none
   /// Its place in the order of a paged search, if pages can be found anew from there. Never encoded.
@@ -318,14 +312,12 @@ struct search_result {
   std::uint32_t end = 0;
   /// One sentence for each field that the request names and no readable value has.
   std::vector<std::string> warnings = {};
-  // The members below are part of feature level 11.
   std::vector<facet_range> facet_stats = {}; ///< of the facets with numbers, in the order of the request
   std::vector<search_result> further = {};   ///< to search_request::further, if the code is ok
-  // The members below are part of feature level 21.
   bool counts_cut = false;    ///< more values are similar enough than total, facets and groups have counted
   std::int64_t now_ms = 0;    ///< with search_request::matches_from: what the filter took for now
-  bool text_fallback = false; ///< it was needed, and a warning says why. Part of feature level 22
-  /// With search_request::explain, if the caller may read all keys. Part of feature level 28.
+  bool text_fallback = false; ///< it was needed, and a warning says why
+  /// With search_request::explain, if the caller may read all keys.
   std::vector<plan_step> plan = {};
 
   friend bool operator==(const search_result&, const search_result&) = default;
@@ -361,11 +353,10 @@ struct search_status {
   std::uint64_t vectors = 0;
   std::uint64_t pending = 0; ///< values without a vector so far, cluster-wide
   std::string model;         ///< name of the cluster's model; empty: none
-  std::uint64_t failed = 0;  ///< values that the provider could not embed. Part of feature level 9
-  // Part of feature level 13.
+  std::uint64_t failed = 0;  ///< values that the provider could not embed
   std::uint32_t client_dimension = 0; ///< of the vectors that clients supply; 0: the cluster takes none
   bool by_direction = false;          ///< the metric is the cosine
-  std::uint64_t vectors_waiting = 0;  ///< of `vectors`, not yet in the graph. Part of feature level 22
+  std::uint64_t vectors_waiting = 0;  ///< of `vectors`, not yet in the graph
 
   friend bool operator==(const search_status&, const search_status&) = default;
 };

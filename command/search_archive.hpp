@@ -81,7 +81,7 @@ void serialize(Archive& ar, facet_request& v, unsigned level) {
   auto limit = v.entries_max();
   ar& limit;
   if constexpr (Archive::is_loading::value) v.limit = limit;
-  if (level >= levels::places) ar& v.query;
+  ar& v.query;
   if (level < levels::aggregations) return;
   ar& v.by;
   ar& v.zone;
@@ -141,49 +141,36 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
   ar& v.freshness;
   ar& v.min_revision;
   ar& v.wait_vectors;
-  if (level >= levels::plain_search) {
-    ar& v.syntax;
-    ar& v.typos;
-    ar& v.as_you_type;
-    ar& v.sort;
-    ar& v.descending;
-  } else if constexpr (Archive::is_loading::value) {
-    v.syntax = search_syntax::query; // the only one there was
-  }
-  if (level >= levels::min_similarity) ar& v.min_similarity;
-  if (level >= levels::search_warnings) {
-    ar& v.then_by;
-    ar& v.literal_sort;
-  }
-  if (level >= levels::result_pages) {
-    ar& v.collection;
-    ar& v.distinct;
-    ar& v.select;
-    serialize_relevant(ar, v.relevant, level);
-    ar& v.fill;
-  }
-  if (level >= levels::places) {
-    ar& v.auto_similarity;
-    ar& v.fill_before_filter;
-    ar& v.near;
-    ar& v.box;
-    ar& v.boosts;
-    ar& v.collation;
-  }
-  if (level >= levels::groups) {
-    ar& v.group_size;
-    ar& v.relevant_after_filter;
-    ar& v.now_ms;
-    ar& v.matches_from;
-  }
-  if (level < levels::retrieval) return;
+  ar& v.syntax;
+  ar& v.typos;
+  ar& v.as_you_type;
+  ar& v.sort;
+  ar& v.descending;
+  ar& v.min_similarity;
+  ar& v.then_by;
+  ar& v.literal_sort;
+  ar& v.collection;
+  ar& v.distinct;
+  ar& v.select;
+  serialize_relevant(ar, v.relevant, level);
+  ar& v.fill;
+  ar& v.auto_similarity;
+  ar& v.fill_before_filter;
+  ar& v.near;
+  ar& v.box;
+  ar& v.boosts;
+  ar& v.collation;
+  ar& v.group_size;
+  ar& v.relevant_after_filter;
+  ar& v.now_ms;
+  ar& v.matches_from;
   ar& v.passages;
   ar& v.like;
   ar& v.include_vectors;
   ar& v.keys;
   ar& v.ef;
   ar& v.text_fallback;
-  if (level >= levels::guarded_changes) ar& v.strict;
+  ar& v.strict;
   if (level < levels::search_defaults) return;
   ar& v.optional_stop_words;
   ar& v.patched_fields;
@@ -192,8 +179,7 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
 template <class Archive>
 void serialize(Archive& ar, search_request& v, unsigned level) {
   serialize_one(ar, v, level);
-  if (level >= levels::result_pages)
-    serialize_list(ar, v.further, [&](search_request& one) { serialize_one(ar, one, level); });
+  serialize_list(ar, v.further, [&](search_request& one) { serialize_one(ar, one, level); });
 }
 
 template <class Archive>
@@ -268,30 +254,26 @@ void serialize(Archive& ar, search_correction& v, unsigned) {
   ar& v.meant;
 }
 template <class Archive>
-void serialize(Archive& ar, facet_range& v, unsigned level) {
+void serialize(Archive& ar, facet_range& v, unsigned) {
   ar& v.field;
   serialize_finite(ar, v.min);
   serialize_finite(ar, v.max);
   ar& v.exact_min;
   ar& v.exact_max;
-  if (level >= levels::aggregations) {
-    ar& v.count;
-    ar& v.sum;
-    serialize_finite(ar, v.average);
-  }
+  ar& v.count;
+  ar& v.sum;
+  serialize_finite(ar, v.average);
   if constexpr (Archive::is_loading::value)
     for (const auto* exact : {&v.exact_min, &v.exact_max, &v.sum})
       if (!exact->empty()) require_json_number(*exact);
 }
 template <class Archive>
-void serialize(Archive& ar, facet_value& v, unsigned level) {
+void serialize(Archive& ar, facet_value& v, unsigned) {
   ar& v.value;
   ar& v.count;
   ar& v.tag;
-  if (level >= levels::aggregations) {
-    ar& v.to;
-    ar& v.stats;
-  }
+  ar& v.to;
+  ar& v.stats;
   if constexpr (Archive::is_loading::value) {
     if (v.tag == facet_value::type::number && !(v.to && v.value.empty())) require_json_number(v.value);
     if (v.tag == facet_value::type::number && v.to && !v.to->empty()) require_json_number(*v.to);
@@ -300,10 +282,10 @@ void serialize(Archive& ar, facet_value& v, unsigned level) {
   }
 }
 template <class Archive>
-void serialize(Archive& ar, facet_result& v, unsigned level) {
+void serialize(Archive& ar, facet_result& v, unsigned) {
   ar& v.field;
   ar& v.values;
-  if (level >= levels::aggregations) ar& v.cut_from;
+  ar& v.cut_from;
 }
 template <class Archive>
 void serialize(Archive& ar, plan_step& v, unsigned) {
@@ -312,7 +294,7 @@ void serialize(Archive& ar, plan_step& v, unsigned) {
   ar& v.matches;
 }
 template <class Archive>
-void serialize_one(Archive& ar, search_result& v, unsigned level) {
+void serialize_one(Archive& ar, search_result& v) {
   ar& v.code;
   ar& v.hits;
   ar& v.total;
@@ -331,12 +313,12 @@ void serialize_one(Archive& ar, search_result& v, unsigned level) {
   ar& v.counts_cut;
   ar& v.now_ms;
   ar& v.text_fallback;
-  if (level >= levels::search_plans) ar& v.plan;
+  ar& v.plan;
 }
 template <class Archive>
-void serialize(Archive& ar, search_result& v, unsigned level) {
-  serialize_one(ar, v, level);
-  serialize_list(ar, v.further, [&](search_result& one) { serialize_one(ar, one, level); });
+void serialize(Archive& ar, search_result& v, unsigned) {
+  serialize_one(ar, v);
+  serialize_list(ar, v.further, [&](search_result& one) { serialize_one(ar, one); });
 }
 
 template <class Archive>

@@ -27,8 +27,6 @@ RUN apt-get update && \
     apt-get install --yes --no-install-recommends /packages/*.deb ca-certificates openssl && \
     install --directory --owner=troupe --group=troupe --mode=1777 /certificates /var/lib/troupe && \
     rm -r /packages /var/lib/apt/lists/*
-# Containers that were started by the manual of 0.6.0 name this file. It changes nothing.
-RUN printf '[embedding]\nprovider = "builtin"\n' > /usr/share/troupe/minilm.toml
 USER 10700
 WORKDIR /var/lib/troupe
 # For command lines that replace CMD (docs/operate/install.md, "In containers").

@@ -38,16 +38,16 @@ void serialize(Archive& ar, forward_refusal& v, unsigned) {
   ar& v.of;
 }
 template <class Archive>
-void serialize(Archive& ar, node_report& v, unsigned level) {
+void serialize(Archive& ar, node_report& v, unsigned) {
   ar& v.usage;
   ar& v.as_leader;
-  if (level >= levels::address_reports) ar& v.etcd_url;
+  ar& v.etcd_url;
 }
 template <class Archive>
-void serialize(Archive& ar, peer_health& v, unsigned level) {
+void serialize(Archive& ar, peer_health& v, unsigned) {
   ar& v.disk_full;
-  if (level >= levels::shared_memory_quota) ar& v.memory_quota;
-  if (level >= levels::node_reports) ar& v.report;
+  ar& v.memory_quota;
+  ar& v.report;
 }
 
 template <class Archive>
@@ -71,19 +71,19 @@ void serialize(Archive& ar, member_answer& v, unsigned) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, forward_renewal& v, unsigned level) {
+void serialize(Archive& ar, forward_renewal& v, unsigned) {
   ar& v.process;
   ar& v.number;
   serialize_bounded(ar, v.leases, limits::leases_at_once_max);
-  if (level >= levels::access_control) ar& v.leases_of;
-  if (level >= levels::checked_renewals) ar& v.author;
+  ar& v.leases_of;
+  ar& v.author;
 }
 template <class Archive>
-void serialize(Archive& ar, renewal_counted& v, unsigned level) {
+void serialize(Archive& ar, renewal_counted& v, unsigned) {
   ar& v.process;
   ar& v.number;
   ar& v.index;
-  if (level >= levels::checked_renewals) ar& v.rights_differ;
+  ar& v.rights_differ;
 }
 
 template <class Archive>

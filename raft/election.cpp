@@ -137,8 +137,8 @@ bool fsm::is_quorum(const std::set<node_id>& granted) const {
 /// Promises the leader to elect no other one for this time, whatever this node's own time-outs are.
 void fsm::extend_promise(std::uint32_t length_us) {
   if (length_us == 0) return;
-  bool own = length_us == append_request::promise_unstated || deliberately(bug::promise_own_timeout);
-  auto ticks = own ? limits_.election_ticks_min : ticks_lasting(length_us, limits_.tick_us);
+  auto ticks = deliberately(bug::promise_own_timeout) ? limits_.election_ticks_min
+                                                      : ticks_lasting(length_us, limits_.tick_us);
   promise_ticks_ = std::max(promise_ticks_, ticks);
 }
 

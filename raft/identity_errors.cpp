@@ -168,7 +168,7 @@ std::string old_version(const hello& theirs, feature_level level, const membersh
 
 std::string below_floor(const hello& theirs) {
   return name(theirs.self) + " runs trouped " + theirs.version +
-         ", and this version works only with nodes of 0.6.0 and later: stop all nodes and upgrade them "
+         ", and this version works only with nodes of 0.7.0 and later: stop all nodes and upgrade them "
          "together, or start the earlier version here again";
 }
 

@@ -64,9 +64,6 @@ struct append_request {
   /// unless the leader transfers its leadership. The sender may answer reads by lease until then
   /// (dissertation §6.4.1). 0: no promise is needed.
   std::uint32_t lease_promise_us = 0;
-  /// From leaders below feature level 2, which rely on a promise of election_ticks_min: the receiver uses its
-  /// own setting.
-  static constexpr std::uint32_t promise_unstated = UINT32_MAX;
 
   friend bool operator==(const append_request&, const append_request&) = default;
 };

@@ -36,7 +36,7 @@ void serialize(Archive& ar, vote_response& v, unsigned) {
   ar& v.granted;
 }
 template <class Archive>
-void serialize(Archive& ar, append_request& v, unsigned level) {
+void serialize(Archive& ar, append_request& v, unsigned) {
   ar& v.term;
   ar& v.previous_index;
   ar& v.previous_term;
@@ -44,14 +44,7 @@ void serialize(Archive& ar, append_request& v, unsigned level) {
   ar& v.read_round;
   ar& v.acknowledge;
   ar& v.entries;
-  if (level >= levels::leader_leases) {
-    ar& v.lease_promise_us;
-  } else {
-    bool promise = v.lease_promise_us != 0;
-    ar& promise;
-    if constexpr (Archive::is_loading::value)
-      v.lease_promise_us = promise ? append_request::promise_unstated : 0;
-  }
+  ar& v.lease_promise_us;
 }
 template <class Archive>
 void serialize(Archive& ar, append_response& v, unsigned) {

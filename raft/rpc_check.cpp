@@ -22,8 +22,7 @@ struct checker {
   /// Entries are contiguous, and their terms never decrease and never exceed the leader's.
   bool operator()(const append_request& m) const {
     if (!m.term || m.previous_index.value > number_max) return false;
-    if (m.lease_promise_us > lease_promise_max_us && m.lease_promise_us != append_request::promise_unstated)
-      return false;
+    if (m.lease_promise_us > lease_promise_max_us) return false;
     auto index = m.previous_index;
     auto term = m.previous_term;
     for (auto& e : m.entries) {

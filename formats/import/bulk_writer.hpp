@@ -60,7 +60,7 @@ public:
     std::ranges::move(item, std::back_inserter(bulk_.success));
     return {};
   }
-  /// As add(), for a put that is left out if its key exists then. Needs feature level 10.
+  /// As add(), for a put that is left out if its key exists then.
   Status add_if_missing(std::vector<operation> item) {
     const auto key = std::get<put_operation>(item.front()).key;
     return add({transaction{{{key, compare_target::exists, compare_op::equal, {}, 0}}, std::move(item), {}}});

@@ -20,7 +20,7 @@ void add_usage(json_writer& out, const node_usage& usage) {
       out.add("cache_hits", v->hits).add("cache_misses", v->misses).add("failed_reads", v->failed_reads);
     });
   const auto& m = usage.memory;
-  if (m.limit_bytes == 0) return; // nodes below feature level 12 report none
+  if (m.limit_bytes == 0) return;
   out.member("memory").object([&] {
     out.add("limit_bytes", m.limit_bytes).add("data_bytes", m.data_bytes);
     out.add("text_index_bytes", m.text_index_bytes).add("vector_index_bytes", m.vector_index_bytes);

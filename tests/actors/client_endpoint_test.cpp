@@ -117,11 +117,13 @@ TEST_F(client_endpoint_test, bytes_that_are_no_batch_are_dropped) {
   EXPECT_TRUE(a.log().empty());
 }
 
-TEST_F(client_endpoint_test, a_client_of_a_release_before_0_6_is_told_to_upgrade) {
-  for (const feature_level level : {0, 8, 22}) {
+TEST_F(client_endpoint_test, a_client_of_a_release_before_0_7_is_told_to_upgrade) {
+  for (const feature_level level : {0, 8, 24}) {
     const auto version = static_cast<std::uint16_t>(client_protocol_version + level);
     const std::vector<request> asked{put_request(1, "k", "1"), {2, 500, status_request{}}};
-    a.tell(endpoint, client_requests{version, encode_requests(asked, level)});
+    auto requests = encode_requests(asked, level);
+    requests.pop_back(); // Those releases have other members, which this one cannot decode.
+    a.tell(endpoint, client_requests{version, requests + "other"});
     s.run();
     EXPECT_TRUE(raft.log().empty());
     auto payload = a.take<client_answers>().at(0).payload;
@@ -129,6 +131,7 @@ TEST_F(client_endpoint_test, a_client_of_a_release_before_0_6_is_told_to_upgrade
     payload.front() = static_cast<char>(batch_format_version + client_level_oldest);
     const auto told = decode_answers(payload).value();
     ASSERT_EQ(told.size(), 2u);
+    EXPECT_EQ(told.back().id, 2u);
     for (const auto& one : told) {
       EXPECT_EQ(refusal_in(one), level == 0 ? refusal_kind::invalid : refusal_kind::forbidden);
       EXPECT_NE(std::get<refusal>(one.body).detail.find("upgrade the client"), std::string::npos);
@@ -136,10 +139,9 @@ TEST_F(client_endpoint_test, a_client_of_a_release_before_0_6_is_told_to_upgrade
   }
 }
 
-TEST_F(client_endpoint_test, a_client_of_0_6_is_served_although_it_encodes_a_put_at_the_first_level) {
-  const std::uint16_t version = client_protocol_version + 24;
-  a.tell(endpoint,
-         client_requests{version, encode_requests({put_request(7, "k", "1")}, feature_level_first)});
+TEST_F(client_endpoint_test, a_client_of_0_7_is_served_although_it_begins_at_level_24) {
+  const std::uint16_t version = client_protocol_version + 30;
+  a.tell(endpoint, client_requests{version, encode_requests({put_request(7, "k", "1")}, 24)});
   s.run();
   answer_with({result_of(passed_on().at(0).id, 1)});
   EXPECT_EQ(answers(a), std::vector{result_of(7, 1)});

@@ -10,8 +10,8 @@ namespace {
 
 using testing::HasSubstr;
 
-const build_info release_5{22, "0.5.0", feature_level_first};
 const build_info release_6{24, "0.6.0", feature_level_first};
+const build_info release_7{30, "0.7.0", feature_level_first};
 const build_info this_version{};
 
 class level_floor_test : public cluster_test {
@@ -21,7 +21,7 @@ protected:
     pass(2'000);
     ASSERT_TRUE(put(*leader(), "k", "old"));
   }
-  void prepare(test_node& n) override { n.options.build = release_5; }
+  void prepare(test_node& n) override { n.options.build = release_6; }
 
   void replace(test_node& n, const build_info& by) {
     crash(n, crash_mode::process_only);
@@ -56,7 +56,7 @@ protected:
 
 TEST_F(level_floor_test, a_cluster_at_the_floor_is_upgraded_node_by_node) {
   for (auto& n : nodes)
-    replace(n, release_6);
+    replace(n, release_7);
   for (auto& n : nodes) {
     EXPECT_EQ(n.status().level, feature_level_floor);
     replace(n, this_version);
@@ -70,7 +70,7 @@ TEST_F(level_floor_test,
        in_a_cluster_that_is_held_below_it_the_first_new_node_is_not_ready_and_the_others_serve) {
   ASSERT_TRUE(hold(*leader(), true));
   for (auto& n : nodes)
-    replace(n, release_6);
+    replace(n, release_7);
   replace(nodes[0], this_version);
   EXPECT_THAT(why_not_ready(nodes[0]), HasSubstr("troupe upgrade --release"));
   EXPECT_TRUE(put(nodes[1], "k", "new"));
@@ -96,7 +96,7 @@ TEST_F(level_floor_test,
   EXPECT_EQ(get(nodes[0], "k"), "old");
   EXPECT_THAT(why_refused(nodes[0], put_request(0, "k", "new")), HasSubstr("troupe upgrade --release"));
   EXPECT_THAT(why_refused(nodes[0], {0, 5'000, renew_leases_request{{lease_id{1}}}}), HasSubstr("--release"));
-  replace(nodes[2], release_5);
+  replace(nodes[2], release_6);
   EXPECT_FALSE(nodes[2].told_to_stop());
   ASSERT_TRUE(hold(nodes[0], false));
   EXPECT_TRUE(put(nodes[0], "k", "new"));
@@ -106,13 +106,13 @@ TEST_F(level_floor_test, one_new_node_in_a_running_cluster_below_it_harms_nobody
   captured_log log;
   auto& upgraded = *leader();
   replace(upgraded, this_version);
-  EXPECT_THAT(log.take(), HasSubstr("runs trouped 0.5.0, and this version works only with nodes of 0.6.0"));
-  EXPECT_THAT(why_not_ready(upgraded), HasSubstr("nodes before 0.6.0 do not count"));
+  EXPECT_THAT(log.take(), HasSubstr("runs trouped 0.6.0, and this version works only with nodes of 0.7.0"));
+  EXPECT_THAT(why_not_ready(upgraded), HasSubstr("nodes before 0.7.0 do not count"));
   ASSERT_NE(leader(), &upgraded);
   EXPECT_TRUE(put(*leader(), "k", "new"));
   for (auto& n : nodes)
     EXPECT_FALSE(n.told_to_stop()) << n.name();
-  replace(upgraded, release_5);
+  replace(upgraded, release_6);
   EXPECT_EQ(get(upgraded, "k"), "new");
 }
 

@@ -118,7 +118,7 @@ TEST_F(call_clusters, a_user_who_may_not_read_the_status_is_served_when_the_refu
 }
 
 TEST_F(call_clusters, a_search_fails_rather_than_lose_an_option_on_its_way_to_an_older_node) {
-  x.node_answered(client_level_oldest, first_cluster);
+  x.node_answered(levels::aggregations - 1, first_cluster);
   search_request counts;
   counts.facets = {{"agent"}};
   auto sums = counts;

@@ -233,12 +233,12 @@ TEST_F(client_library, reports_the_last_error_when_no_node_answers) {
   EXPECT_EQ(waiting.put("k", "v").error().kind, failure_kind::outcome_unknown);
 }
 
-TEST_F(client_library, says_at_once_that_a_node_is_older_than_0_6) {
-  fake_node old{cluster, serve_all, 22};
+TEST_F(client_library, says_at_once_that_a_node_is_older_than_0_7) {
+  fake_node old{cluster, serve_all, 24};
   client alone{{old.address()}, {.timeout = std::chrono::hours(1), .tls = {}}};
   for (const auto& refused : {alone.put("k", "v").error(), alone.transfer().error()}) {
     EXPECT_EQ(refused.kind, failure_kind::unavailable);
-    EXPECT_NE(refused.detail.find("is older than troupe 0.6.0; upgrade it"), std::string::npos)
+    EXPECT_NE(refused.detail.find("is older than troupe 0.7.0; upgrade it"), std::string::npos)
         << refused.detail;
   }
 }

@@ -152,9 +152,7 @@ TEST(several_searches, are_encoded_from_level_11_on) {
   page.fill = 0;
   const std::vector<request> batch{{1, 500, join_searches({asking(search_mode::text, "a"), page})}};
   const auto& sent = std::get<search_request>(batch.front().body);
-  EXPECT_EQ(
-      decode<search_request>(encode(sent, levels::result_pages), "search", levels::result_pages).value(),
-      sent);
+  EXPECT_EQ(decode<search_request>(encode(sent), "search").value(), sent);
 }
 
 TEST(search_snippet, as_html_has_no_markup_but_the_marks) {

@@ -210,8 +210,8 @@ TEST(command_codec, pins_the_format_of_results) {
 
 TEST(command_codec, pins_the_format_of_batches) {
   EXPECT_EQ(hex(encode_requests({{3, 500, read_request{get_query{"k", revision_t{8}}, consistency::stale}}},
-                                feature_level_first)),
-            "05"
+                                24)),
+            "1c"
             "01000000"
             "0300000000000000"
             "f4010000"
@@ -221,16 +221,19 @@ TEST(command_codec, pins_the_format_of_batches) {
             "6b"
             "01"
             "0800000000000000"
+            "00"
+            "01"
             "01");
-  EXPECT_EQ(hex(encode_requests({{3, 500, write_request{blob{"c"}, true}}}, feature_level_first)),
-            "05"
+  EXPECT_EQ(hex(encode_requests({{3, 500, write_request{blob{"c"}, true}}}, 24)),
+            "1c"
             "01000000"
             "0300000000000000"
             "f4010000"
             "00"
             "01000000"
             "63"
-            "01");
+            "01"
+            "00");
   EXPECT_EQ(hex(encode_answers({{5, refusal{refusal_kind::overloaded, 250, "no"}}}, feature_level_first)),
             "05"
             "01000000"
@@ -339,19 +342,6 @@ TEST(command_codec, a_command_of_a_later_version_is_foreign_and_not_damaged) {
   EXPECT_EQ(level_needed(""), feature_level_first);
   EXPECT_EQ(level_needed(encode_command({{}, {}, raise_feature_level{9}}).view()), 9u);
   EXPECT_EQ(level_needed(encode_command({{}, {}, hold_feature_level{true}}).view()), feature_level_first);
-}
-
-/// A client of 0.6.0 encodes such a search without the member `syntax`.
-TEST(command_codec, a_search_of_the_first_level_is_in_the_query_language) {
-  search_request language;
-  language.query = "a OR b";
-  language.syntax = search_syntax::query;
-  auto bytes = encode_requests({{1, 500, language}}, feature_level_first);
-  EXPECT_EQ(std::get<search_request>(decode_requests(bytes)->at(0).body), language);
-  language.mode = search_mode::semantic;
-  language.min_similarity = 0.5;
-  bytes = encode_requests({{1, 500, language}}, levels::min_similarity);
-  EXPECT_EQ(std::get<search_request>(decode_requests(bytes)->at(0).body), language);
 }
 
 TEST(command_codec, pins_the_format_of_ends) {

@@ -16,17 +16,17 @@ TEST(level_22, collection_models_and_retrieval_options_round_trip_at_level_22) {
   }
   for (const auto& search : samples::retrievals()) {
     const std::vector<request> batch{{1, 500, search}};
-    EXPECT_EQ(decode_requests(encode_requests(batch, levels::retrieval)).value(), batch);
+    EXPECT_EQ(decode_requests(encode_requests(batch)).value(), batch);
   }
 }
 
-TEST(level_22, answers_with_the_fields_of_level_22_round_trip) {
+TEST(level_22, answers_with_passages_models_and_plans_round_trip) {
   auto status = samples::some_status();
   collection_listing listing{{{"a", {"a/"}}}};
   status.search.vectors_waiting = 5;
   listing.collections[0].settings.model = client_vectors(2);
   listing.collections[0].model = model_id{7};
-  const std::vector<answer> now{{1, samples::some_retrieved()}, {2, status}, {3, listing}};
+  const std::vector<answer> now{{1, samples::some_retrieved()}, {2, status}, {3, listing}, {4, samples::some_planned()}};
   EXPECT_EQ(decode_answers(encode_answers(now)).value(), now);
 }
 

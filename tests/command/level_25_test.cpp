@@ -1,7 +1,6 @@
-// The encodings of writes that keep what they do not name, and what a client of the level before gets.
+// The encodings of writes that keep what they do not name.
 
 #include "command/codec.hpp"
-#include "command/earlier_clients.hpp"
 #include "tests/command/command_samples.hpp"
 
 #include <gtest/gtest.h>
@@ -27,25 +26,16 @@ TEST(level_25, a_search_needs_it_just_if_the_level_before_would_lose_a_part) {
   for (std::size_t i = 0; i < all.size(); ++i) {
     const std::vector<request> batch{{1, 500, all[i]}};
     EXPECT_EQ(decode_requests(encode_requests(batch, feature_level_newest)).value(), batch);
-    EXPECT_EQ(decode_requests(encode_requests(batch, client_level_oldest)).value() != batch, i >= 2);
+    EXPECT_EQ(decode_requests(encode_requests(batch, 24)).value() != batch, i >= 2);
   }
 }
 
-TEST(level_25, an_earlier_client_gets_the_new_outcomes_as_refusals_and_only_the_passages_that_it_can_read) {
+TEST(level_25, the_cause_of_a_refusal_reaches_the_client) {
   command_result refused;
   refused.code = outcome::loses_vector;
   refused.cause = "the put of \"k\"";
-  answer written{1, refused};
+  const answer written{1, refused};
   EXPECT_EQ(decode_answers(encode_answers({written})).value().at(0), written);
-  fit_to_level_24(written);
-  EXPECT_EQ(std::get<refusal>(written.body).detail, refusal_text(refused));
-
-  search_result found;
-  found.hits.emplace_back().vectors = samples::many_passages();
-  answer searched{2, found};
-  fit_to_level_24(searched);
-  EXPECT_EQ(passage_count(std::get<search_result>(searched.body).hits.at(0).vectors.view()),
-            limits::few_passages_max);
 }
 
 TEST(level_25, the_vectors_of_a_value_fit_a_command_at_every_dimension) {

@@ -62,10 +62,8 @@ TEST(level_9, prefixes_are_bounded) {
 }
 
 TEST(level_9, a_lease_query_asks_for_the_time_left) {
-  const std::vector<request> plain{{1, 100, read_request{lease_query{}}}};
   const std::vector<request> timed{{1, 100, read_request{lease_query{{}, {}, true}}}};
-  EXPECT_EQ(decode_requests(encode_requests(timed, 6)).value(), plain);
-  EXPECT_EQ(decode_requests(encode_requests(timed, 9)).value(), timed);
+  EXPECT_EQ(decode_requests(encode_requests(timed)).value(), timed);
 }
 
 TEST(level_9, answers_with_its_members_round_trip) {

@@ -38,7 +38,7 @@ TEST(node_report, usage_and_the_view_of_the_leader_round_trip) {
 TEST(listing_codec, directory_and_version_queries_and_their_results_round_trip) {
   const std::vector<request> asked{{1, 5, read_request{directory_query{"a", "b", 1, "/", 2, 3, true}}},
                                    {2, 5, read_request{versions_query{"k", revision_t{7}, 2, 3, true}}}};
-  EXPECT_EQ(*decode_requests(encode_requests(asked, levels::directories)), asked);
+  EXPECT_EQ(*decode_requests(encode_requests(asked)), asked);
   query_result listed;
   listed.directories = {{"a/", 2}};
   listed.next_start = "a0";

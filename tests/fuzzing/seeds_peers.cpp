@@ -42,21 +42,14 @@ void make_peer_seeds(const seed_sink& keep) {
       forward_transfer{term_t{35}, node_id{"n3"}},
   };
   keep("peer_messages", "every", encode_peer_messages(every));
-  keep("peer_messages", "every_2", encode_peer_messages(every, 2));
-  keep("peer_messages", "renewal-of-user",
-       encode_peer_messages({forward_renewal{incarnation_t{38}, 39, {lease_id{7}}, user_id{5}}}, 7));
   keep("peer_messages", "renewal-with-author",
        encode_peer_messages({forward_renewal{incarnation_t{38}, 39, {lease_id{7}}, user_id{5}, caller_id{6}},
                              renewal_counted{incarnation_t{38}, 39, index_t{40}, true}},
-                            8));
-  keep("peer_messages", "renewals",
-       encode_peer_messages({forward_renewal{incarnation_t{38}, 39, {lease_id{7}, lease_id{8}}},
-                             renewal_counted{incarnation_t{38}, 39, index_t{40}}},
-                            6));
+                            feature_level_floor));
   const auto times = encode_peer_messages(
       {lease_times_request{incarnation_t{38}, 39, {lease_id{7}}, {}, user_id{5}},
        lease_times_answer{incarnation_t{38}, 39, index_t{40}, {{{lease_id{7}, 500}}, false}}},
-      9);
+      feature_level_floor);
   keep("peer_messages", "lease-times", times);
   const comparison_id first{term_t{2}, 1};
   keep("peer_messages", "replicas",
@@ -66,11 +59,11 @@ void make_peer_seeds(const seed_sink& keep) {
             comparison_done{first,
                             {index_t{7}, revision_t{3}, 8, {{node_id{"n1"}, replica_state::differs, "ab"}}}},
             replica_report{replica_state::quarantined, 8}},
-           levels::replica_checks));
+           feature_level_floor));
   const forward_flush flush{incarnation_t{1}, 2};
   keep("peer_messages", "flushes",
-       encode_peer_messages({flush, flush_done{flush, revision_t{3}, "full"}}, levels::backup_flushes));
-  keep("peer_messages", "backlog", encode_peer_messages({apply_backlog{true}}, levels::apply_backlogs));
+       encode_peer_messages({flush, flush_done{flush, revision_t{3}, "full"}}, feature_level_floor));
+  keep("peer_messages", "backlog", encode_peer_messages({apply_backlog{true}}, feature_level_floor));
   const auto put = encode_command({{}, {}, transaction{{}, {put_operation{"a", blob{"b"}}}, {}}});
   keep("archive", "entries",
        "e" + backup::encode_entries(

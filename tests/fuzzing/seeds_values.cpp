@@ -61,7 +61,7 @@ void make_level_9_seeds(const seed_sink& keep) {
     keep("apply", name, entries += entry_of(0, 1, c));
   }
   keep("commands", "request-time-left",
-       '\1' + encode_requests({{1, 500, read_request{lease_query{{}, {}, true}}}}, levels::lease_time_left));
+       '\1' + encode_requests({{1, 500, read_request{lease_query{{}, {}, true}}}}));
 }
 
 void make_rich_seeds(const seed_sink& keep) {
@@ -100,7 +100,7 @@ void make_access_seeds(const seed_sink& keep) {
     keep("apply", name, entries += entry_of(0, 1, c));
   }
   keep("commands", "request-access",
-       '\1' + with_token("troupe_1", encode_requests({{1, 500, access_request{}}}, levels::access_control)));
+       '\1' + with_token("troupe_1", encode_requests({{1, 500, access_request{}}})));
   const access_listing listing{true, {role}, {{"ada", {"r"}, true}}, {{ada, "ada", "t", 1, 2}}};
   keep("commands", "answer-access", '\2' + encode_answers({{1, listing}}));
 }
@@ -130,7 +130,7 @@ void make_collection_seeds(const seed_sink& keep) {
   near.box = geo_box{"at", 1, 2, 3, 4};
   near.boosts = {"n^2"};
   near.facets = {{"t", 3, "x"}};
-  keep("commands", "request-places", '\1' + encode_requests({{1, 500, near}}, levels::places));
+  keep("commands", "request-places", '\1' + encode_requests({{1, 500, near}}));
 }
 
 void make_retrieval_seeds(const seed_sink& keep) {
@@ -175,7 +175,7 @@ void make_retrieval_seeds(const seed_sink& keep) {
   std::vector<request> searches;
   for (const auto& one : samples::retrievals())
     searches.push_back({1, 500, one});
-  keep("commands", "request-retrieval", '\1' + encode_requests(searches, levels::retrieval));
+  keep("commands", "request-retrieval", '\1' + encode_requests(searches));
   const auto found = encode_answers({{1, samples::some_retrieved()}});
   keep("commands", "answer-retrieval", '\2' + found);
   keep("http_answer", "retrieval", '\x2a' + found);
@@ -233,12 +233,12 @@ void make_value_seeds(const seed_sink& keep) {
   keep("apply", "proposals", proposals);
   for (auto& r : samples::requests())
     keep("commands", name("request-"), '\1' + encode_requests({r}));
-  keep("commands", "requests-of-the-first-level",
-       '\1' + encode_requests(samples::requests(), feature_level_first));
+  keep("commands", "requests-of-level-24",
+       '\1' + encode_requests(samples::requests(), 24));
   auto similar = samples::some_search();
   similar.min_similarity = 0.5;
   keep("commands", "request-min-similarity",
-       '\1' + encode_requests({{1, 500, similar}}, levels::min_similarity));
+       '\1' + encode_requests({{1, 500, similar}}));
   for (auto& a : samples::answers()) {
     keep("commands", name("answer-"), '\2' + encode_answers({a}));
     for (char plan = 0; plan < 11; ++plan)

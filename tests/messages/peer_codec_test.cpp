@@ -177,24 +177,11 @@ TEST(peer_codec, each_kind_survives_alone) {
   }
 }
 
-TEST(peer_codec, fields_of_a_later_level_are_not_sent_below_it) {
-  auto sent_at = [](feature_level level) {
-    auto back = decode_peer_messages(encode_peer_messages({peer_health{true, 5}}, level));
-    return back ? std::get<peer_health>(back->front()) : peer_health{};
-  };
-  EXPECT_TRUE(sent_at(1) == peer_health{true});
-  EXPECT_TRUE((sent_at(2) == peer_health{true, 5}));
-}
-
-TEST(peer_codec, a_renewal_names_its_author_from_level_8_on) {
-  const auto renewal = [](caller_id author, bool rights_differ) {
-    return std::vector<peer_message>{forward_renewal{incarnation_t{1}, 2, {lease_id{3}}, user_id{4}, author},
-                                     renewal_counted{incarnation_t{1}, 2, index_t{6}, rights_differ}};
-  };
-  const auto sent = renewal(caller_id{5}, true);
-  EXPECT_TRUE(decode_peer_messages(encode_peer_messages(sent, 8)).value() == sent);
-  EXPECT_TRUE(decode_peer_messages(encode_peer_messages(sent, 7)).value() ==
-              renewal(anonymous_caller, false));
+TEST(peer_codec, a_renewal_names_its_author) {
+  const std::vector<peer_message> sent{
+      forward_renewal{incarnation_t{1}, 2, {lease_id{3}}, user_id{4}, caller_id{5}},
+      renewal_counted{incarnation_t{1}, 2, index_t{6}, true}, peer_health{true, 5}};
+  EXPECT_TRUE(decode_peer_messages(encode_peer_messages(sent)).value() == sent);
 }
 
 TEST(peer_codec, a_batch_keeps_its_order) {

@@ -281,12 +281,6 @@ TEST_F(other_settings, nodes_that_start_together_do_not_all_campaign_when_their_
   EXPECT_GE(after.size(), 4u);
 }
 
-TEST_F(other_settings, a_leader_below_feature_level_2_is_promised_the_own_time_out_as_ever) {
-  restart_n2(7, 100'000);
-  hear(append_request::promise_unstated);
-  EXPECT_EQ(ticks_until_it_votes(), 7u);
-}
-
 TEST_F(section_6_4_1, a_single_voter_leads_at_once_when_it_starts_again) {
   stage alone({"n1"});
   alone.limits = s.limits;

@@ -37,9 +37,9 @@ inline std::string address_of(const std::string& name) {
   return name + ":7000";
 }
 
-/// The feature level that the earlier version knows, and the floor of both versions. It is the first at
-/// which leaders can have a lease, so that every apply rule that changed since is mixed.
-inline constexpr feature_level version_before = levels::leader_leases;
+/// The feature level that the earlier version knows, and the floor of both versions. It is so low that every
+/// apply rule that changed since is mixed.
+inline constexpr feature_level version_before = levels::eviction;
 
 struct node_plan {
   std::string name;

@@ -83,9 +83,7 @@ client_writes::client_writes(raft_context& ctx)
     : ctx_(ctx), admission_(ctx.options.writes_max, ctx.options.writes_bytes_max, ctx.options.write_work) {}
 
 void client_writes::accept(const request& r, const write_request& w, const answer_sink_actor& caller) {
-  auto fitted = fitted_command(ctx_, w, r.from.caller);
-  if (auto* why = std::get_if<refusal>(&fitted)) return ctx_.answers.refuse(caller, r.id, std::move(*why));
-  auto& command = std::get<blob>(fitted);
+  auto command = fitted_command(ctx_, w.command);
   if (auto why = refusal_by_level(ctx_, command)) return ctx_.answers.refuse(caller, r.id, *std::move(why));
   if (auto why = why_access_stays_on(ctx_.options, w.command.view()))
     return ctx_.answers.refuse(caller, r.id, *std::move(why));

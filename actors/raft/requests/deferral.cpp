@@ -8,7 +8,7 @@ namespace {
 
 bool is_checked_only_now(const request& r) {
   if (std::holds_alternative<access_request>(r.body)) return !r.local.without_leader;
-  if (const auto* write = std::get_if<write_request>(&r.body)) return write->embed || write->omits_prefix;
+  if (const auto* write = std::get_if<write_request>(&r.body)) return write->embed;
   if (r.from.caller == member_caller) return false;
   if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers || backup->offset == 0;
   return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);

@@ -30,7 +30,7 @@ refusal no_leader_known(const raft_context& ctx) {
     if (!f.problem.empty()) why += "; " + f.problem;
   }
   if (ctx.is_below_floor() && (ctx.cluster_level() > feature_level_first || ctx.facts.revision))
-    why += "; nodes before 0.6.0 do not count, so upgrade all of them";
+    why += "; nodes before 0.7.0 do not count, so upgrade all of them";
   if (!ctx.options.address_problem.empty()) why += "; " + ctx.options.address_problem;
   return {refusal_kind::no_leader, 500, why + "; the request was not applied"};
 }

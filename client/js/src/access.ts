@@ -103,7 +103,6 @@ function roleOf({ read_ranges, write_ranges, ...role }: WireRole): Role {
   };
 }
 
-/** Undefined without any, because earlier servers do not know the member. */
 function rangesInJson(name: string, given: KeyRange[] = []): WireRange[] | undefined {
   const ranges = listOf(name, given).map((pair) => {
     if (!Array.isArray(pair) || (pair as unknown[]).length !== 2)

@@ -140,7 +140,6 @@ def _prefixes(name: str, prefixes: Sequence[Key]) -> List[Any]:
 
 
 def _ranges(name: str, ranges: Sequence[Tuple[Key, Key]]) -> Optional[List[Any]]:
-    """None without any, because earlier servers do not know the member."""
     pairs = _list(name, ranges)
     if not all(isinstance(pair, (tuple, list)) and len(pair) == 2 for pair in pairs):
         raise InvalidRequest(f'{name} must be a list of pairs, such as [("a", "n")]')

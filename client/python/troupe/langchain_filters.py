@@ -146,11 +146,9 @@ def _equal(field: str, given: Any) -> Filter:
 
 
 def _one_of(field: str, given: Collection[Any]) -> Filter:
-    scalars = {_identity(one) for one in given if _is_comparable(one)}
+    scalars = dict.fromkeys(_identity(one) for one in given if _is_comparable(one))
     is_exact = sum(not isinstance(one, str) for _, one in scalars) <= _ALTERNATIVES_MAX
-    # Strings keep their spelling, because a node of 0.6.0 does not normalize them.
-    values = [one for _, one in scalars if not isinstance(one, str)]
-    values += dict.fromkeys(one for one in given if isinstance(one, str) and _is_comparable(one))
+    values = [one for _, one in scalars]
     query = _typed_equality(field, values) if is_exact else _listed(field, values)
 
     def passes(value: Any) -> bool:

@@ -183,7 +183,7 @@ class WithAStopAfterAMistake(WithAStop):
         wait_until(lambda: "stop all nodes and upgrade them together" in node.process.log(), 30, "the advice")
         time.sleep(self.options.pause_s)  # The clients go on.
         assert all(other.alive_or_fail() for other in others)
-        assert b"before 0.6.0" in node.request("GET", "/readyz")[1]
+        assert b"before 0.7.0" in node.request("GET", "/readyz")[1]
         self.say(f"{node.id} runs this version alone, and says what to do")
         super()._break_things()
 

@@ -115,7 +115,10 @@ peer_identity_options options_of_peer_identity(node_parts& p) {
     o.addresses.push_back(a.to_string());
   std::sort(o.addresses.begin(), o.addresses.end());
   for (auto& m : c.members)
-    if (m.id) o.ids.emplace(m.peer.to_string(), *m.id);
+    if (m.id)
+      o.ids.emplace(m.peer.to_string(), *m.id);
+    else
+      o.http_addresses.emplace(m.peer.to_string(), m.http.to_string());
   o.fresh_cluster = p.fresh_cluster;
   o.restart = p.restart;
   o.rebuilt = !p.data.recoveries.empty();
@@ -133,8 +136,11 @@ peer_link_options options_of_link(const node_parts& p, const config::address& pe
   o.peer_address = peer.to_string();
   o.peer_host = peer.host;
   o.peer_port = peer.port;
-  for (auto& m : p.config->members)
-    if (m.peer == peer && m.id) o.peer_name = m.id->name;
+  for (auto& m : p.config->members) {
+    if (m.peer != peer) continue;
+    if (m.id) o.peer_name = m.id->name;
+    o.peer_http_address = m.http.to_string();
+  }
   o.dials = config::dials(self, peer);
   o.incarnation = p.incarnation;
   o.seed = seed;

@@ -89,7 +89,7 @@ bool cluster_founding::is_cluster_to_join(const std::string& address, const raft
 }
 
 void cluster_founding::report() {
-  auto now = forming_report(bootstrap_, ctx_.options.addresses, ctx_.options.ids);
+  auto now = forming_report(bootstrap_, ctx_.options);
   if (now == reported_) return;
   reported_ = now;
   ctx_.out.send(std::move(now));
@@ -100,7 +100,8 @@ void cluster_founding::log_missing() {
   if (missing == last_missing_ || ctx_.now_ms < next_missing_ms_) return;
   last_missing_ = missing;
   next_missing_ms_ = ctx_.now_ms + missing_period_ms;
-  if (!missing.empty()) spdlog::info("cluster: forms when all nodes have met; missing: {}", missing);
+  if (!missing.empty())
+    spdlog::info("cluster: waiting for {}; a new cluster forms when all its nodes have started", missing);
 }
 
 } // namespace troupe

@@ -2,11 +2,10 @@
 
 namespace troupe {
 
-cluster_forming forming_report(const raft::bootstrap& bootstrap, const std::vector<std::string>& addresses,
-                               const std::map<std::string, node_id>& ids) {
+cluster_forming forming_report(const raft::bootstrap& bootstrap, const peer_identity_options& options) {
   cluster_forming out;
   out.problem = bootstrap.problem();
-  for (auto& address : addresses) {
+  for (auto& address : options.addresses) {
     member_status row;
     row.peer_address = address;
     row.role = node_role::forming;
@@ -16,10 +15,13 @@ cluster_forming forming_report(const raft::bootstrap& bootstrap, const std::vect
       row.http_address = met->http_address;
       row.last_contact_ms = 0;
     } else {
-      auto known = ids.find(address);
-      row.id = known == ids.end() ? node_id{address} : known->second;
-      if (!out.missing.empty()) out.missing += ", ";
-      out.missing += known == ids.end() ? address : known->second.name + " at " + address;
+      const auto id = options.ids.find(address);
+      if (const auto http = options.http_addresses.find(address); http != options.http_addresses.end())
+        row.http_address = http->second;
+      const bool has_id = id != options.ids.end();
+      row.id = has_id ? id->second : node_id{row.http_address.empty() ? address : row.http_address};
+      if (!out.missing.empty()) out.missing += " and ";
+      out.missing += has_id ? row.id.name + " at " + address : "the node at " + row.id.name;
     }
     out.nodes.push_back(std::move(row));
   }

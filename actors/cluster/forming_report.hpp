@@ -2,17 +2,13 @@
 
 // What a node says about a cluster that has not formed yet: which nodes it has met, and for which it waits.
 
+#include "actors/cluster/peer_identity_actor.hpp"
 #include "actors/messages/raft_messages.hpp"
 #include "raft/bootstrap.hpp"
 
-#include <map>
-#include <string>
-#include <vector>
-
 namespace troupe {
 
-/// `ids`: of the listed nodes, by peer address, as far as the configuration names them.
-cluster_forming forming_report(const raft::bootstrap& bootstrap, const std::vector<std::string>& addresses,
-                               const std::map<std::string, node_id>& ids);
+/// A missing node is named as the operator has named it: by its id and peer address, or by its HTTP address.
+cluster_forming forming_report(const raft::bootstrap& bootstrap, const peer_identity_options& options);
 
 } // namespace troupe

@@ -28,6 +28,8 @@ struct peer_identity_options {
   member self;                        ///< this node's record in the membership
   std::vector<std::string> addresses; ///< of all nodes of the cluster file, sorted
   std::map<std::string, node_id> ids; ///< of these nodes by address, as far as they are configured
+  /// Of the others, by address: the HTTP address, by which --peers names a node.
+  std::map<std::string, std::string> http_addresses;
   cluster_id fresh_cluster;           ///< random
   bool rebuilt = false;               ///< the folder was made from one of another cluster (node/recover.hpp)
   bool join = false;         ///< with an empty folder: wait to be added to a cluster instead of forming one

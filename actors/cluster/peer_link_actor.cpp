@@ -31,7 +31,9 @@ link_hello greeting(const peer_link_state& s, std::uint64_t connection) {
 /// The peer as the log names it.
 std::string name_of(const peer_link_state& s) {
   auto& o = s.options;
-  return (o.peer_name.empty() ? "the node at " : o.peer_name + " at ") + o.peer_address;
+  if (!o.peer_name.empty()) return o.peer_name + " at " + o.peer_address;
+  if (o.peer_http_address.empty()) return "the node at " + o.peer_address;
+  return "the node at " + o.peer_http_address + " (its peer port is " + std::to_string(o.peer_port) + ")";
 }
 
 /// Why this end may not answer the hello; empty if it may. The other node logs the same text.

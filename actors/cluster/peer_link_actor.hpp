@@ -39,6 +39,7 @@ struct peer_link_options {
   std::string peer_host;
   std::uint16_t peer_port = 0;
   std::string peer_name; ///< for the log, until the peer has identified itself; empty: not known
+  std::string peer_http_address; ///< for the log, while the name is not known; may be empty too
   bool dials = false;    ///< at once; false: after redial_ms, or patience_ms if the peer has answered
   std::int64_t patience_ms = 3'000;
   /// The longest pause of either side while there may be no process at the address. One that starts there

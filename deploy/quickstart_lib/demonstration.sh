@@ -234,6 +234,7 @@ closing_words() {
   say "The cluster is running. Where to go next"
   cat <<EOF
 console       http://${http[0]}/console/
+every route   http://${http[0]}/docs
 tutorial      docs/start/tutorial.md (it starts a node of its own, so stop these first)
 command line  $programs/troupe --endpoints $(joined "${peers[@]}") status
 stop          deploy/quickstart stop
@@ -243,7 +244,6 @@ EOF
     return
   fi
   cat <<EOF
-every route   http://${http[0]}/docs
 HTTP          ${http[*]/#/http://}
 status        curl ${http[0]}/v1/cluster
 metrics       curl ${http[0]}/metrics

@@ -13,6 +13,10 @@ const shortErrors = ({ React }) => ({
 // A proxy may serve the node below a path.
 const root = new URL(".", document.baseURI).href.slice(0, -1);
 
+// The description lists operations by their paths, and a bulk write belongs between those of one path.
+const FIRST_STEPS = ["putKey", "getKey", "postBulk", "deleteKey"];
+const placeOf = (entry) => FIRST_STEPS.indexOf(entry.getIn(["operation", "operationId"]));
+
 SwaggerUIBundle({
   url: `${root}/openapi.json`,
   requestInterceptor: (request) =>
@@ -20,6 +24,7 @@ SwaggerUIBundle({
   dom_id: "#swagger-ui",
   presets: [SwaggerUIBundle.presets.apis],
   plugins: [shortErrors],
+  operationsSorter: (one, other) => placeOf(one) - placeOf(other),
   layout: "BaseLayout",
   displayRequestDuration: true,
   tryItOutEnabled: true,

@@ -58,7 +58,7 @@ TEST_F(form_or_join_test, a_cluster_at_an_unlisted_address_is_ignored) {
   renewed.receive("other:7000", n1.hello_of(&theirs));
   renewed.tick_to(5'000);
   EXPECT_FALSE(says_that_it_waits());
-  EXPECT_EQ(renewed.raft.last<cluster_forming>().missing, "n1:7000, n2:7000");
+  EXPECT_EQ(renewed.raft.last<cluster_forming>().missing, "the node at n1:7000 and the node at n2:7000");
 }
 
 TEST_F(form_or_join_test, a_node_joins_if_it_was_added_while_it_was_down) {

@@ -79,14 +79,15 @@ TEST_F(peer_identity_test, a_node_may_be_replaced_until_all_have_met) {
 
 TEST_F(peer_identity_test, raft_is_told_which_nodes_are_missing) {
   n1.options.ids = {{"n2:7000", node_id{"n2"}}};
+  n1.options.http_addresses = {{"n3:7000", "n3:8000"}};
   for (auto* b : all)
     b->start();
   auto told = n1.raft.last<cluster_forming>();
-  EXPECT_EQ(told.missing, "n2 at n2:7000, n3:7000");
+  EXPECT_EQ(told.missing, "n2 at n2:7000 and the node at n3:8000");
   ASSERT_EQ(told.nodes.size(), 3u);
   EXPECT_EQ(told.nodes[0].last_contact_ms, 0) << "itself";
   EXPECT_EQ(told.nodes[1].last_contact_ms, -1);
-  EXPECT_EQ(told.nodes[2].id, node_id{"n3:7000"}) << "the configuration names no id";
+  EXPECT_EQ(told.nodes[2].id, node_id{"n3:8000"}) << "the configuration names no id";
   connect({&n1, &n3});
   talk({&n1, &n3});
   told = n1.raft.last<cluster_forming>();
@@ -94,7 +95,7 @@ TEST_F(peer_identity_test, raft_is_told_which_nodes_are_missing) {
   EXPECT_EQ(told.nodes[2].id, node_id{"n3"});
   EXPECT_EQ(told.nodes[2].http_address, "n3:8000");
   n1.link("n3:7000", false);
-  EXPECT_EQ(n1.raft.last<cluster_forming>().missing, "n2 at n2:7000, n3:7000") << "it has gone";
+  EXPECT_EQ(n1.raft.last<cluster_forming>().missing, "n2 at n2:7000 and the node at n3:8000") << "it has gone";
 }
 
 TEST_F(peer_identity_test, lost_messages_are_repeated) {

@@ -224,8 +224,9 @@ TEST_F(raft_reads_test, while_the_cluster_forms_the_reason_names_what_is_missing
   auto a = n1.answer_to(1);
   ASSERT_TRUE(a);
   EXPECT_EQ(refusal_in(*a), refusal_kind::no_leader);
-  EXPECT_EQ(std::get<refusal>(a->body).detail, "the cluster has not formed yet; missing: n3 at n3:7000; n2 "
-                                               "lists other nodes; the request was not applied");
+  EXPECT_EQ(std::get<refusal>(a->body).detail,
+            "the cluster has not formed yet: it is waiting for n3 at n3:7000; n2 lists other nodes; the "
+            "request was not applied");
 }
 
 TEST_F(raft_reads_test, overdue_reads_are_answered_whether_they_have_asked_or_not) {

@@ -4,8 +4,8 @@
 //   CHROMIUM  path of the browser
 //   ADDRESS   of the page: http://localhost:8000/docs
 //   PRESSES   JSON: [["getSearch", {"q": "chess"}], ...], the operations and what to type into their parameters; all else stays
-//             as the page has it
-// Prints the answers that the page shows, as JSON: [{"status": "200", "body": "..."}, ...].
+//             as the page has it. A number in the place of an operation means the one at that place, from 0
+// Prints the answers that the page shows, as JSON: [{"operation": "getKey", "status": "200", "body": "..."}, ...].
 
 import { launch } from "./chromium.mjs";
 
@@ -38,7 +38,7 @@ async function press(page, operationId, texts) {
   const status = await answer.locator(".response-col_status").textContent();
   const body = await answer.locator("pre").first().textContent();
   await line.dispatchEvent("click"); // closes it, so that the page stays short
-  return { status, body };
+  return { operation: operationId, status, body };
 }
 
 const browser = await launch(executablePath);
@@ -47,7 +47,10 @@ try {
   page.setDefaultTimeout(120_000); // for one step, on a busy machine
   await page.goto(address);
   const answers = [];
-  for (const [operationId, texts] of JSON.parse(presses)) answers.push(await press(page, operationId, texts));
+  for (const [named, texts] of JSON.parse(presses)) {
+    const id = typeof named === "number" ? await page.locator(".opblock").nth(named).getAttribute("id") : named;
+    answers.push(await press(page, id.split("-").at(-1), texts));
+  }
   console.log(JSON.stringify(answers));
 } finally {
   await browser.close();

@@ -39,6 +39,14 @@ def press_execute(node, *presses, page="/docs"):
     return json.loads(done.stdout)
 
 
+def test_set_get_bulk_and_delete_come_first_and_work_in_that_order_on_an_empty_node(make_cluster):
+    port = make_cluster(size=1).start().nodes[0].http_port
+    answers = press_execute(port, *((place, {}) for place in range(4)))
+    assert [answer["operation"] for answer in answers] == ["putKey", "getKey", "postBulk", "deleteKey"]
+    assert [answer["status"] for answer in answers] == ["201", "200", "200", "200"]
+    assert answers[1]["body"] == "hello" and json.loads(answers[3]["body"])["deleted"] is True
+
+
 # Before the other test, whose examples delete keys.
 def test_what_a_newcomer_types(node):
     search, by_path, by_query = press_execute(

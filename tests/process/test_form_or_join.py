@@ -119,7 +119,7 @@ def test_two_empty_nodes_form_no_second_cluster(cluster, tmp_path):
     for node in lost:
         node.start()
     for node in lost:
-        wait_until(lambda: "missing: n3 at" in not_ready_because(node), 20, f"{node.id} lacks only n3")
+        wait_until(lambda: "waiting for n3 at" in not_ready_because(node), 20, f"{node.id} lacks only n3")
 
     survivor.start()
     for node in lost:

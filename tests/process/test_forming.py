@@ -34,17 +34,17 @@ def test_missing_nodes_are_named(cluster):
     assert n1.status()["health"]["problems"] == ["n3 is missing"]
     answer = n1.request("GET", "/readyz")
     assert answer.status == 503
-    assert f"missing: n3 at 127.0.0.1:{n3.peer_port}" in answer.json()["detail"]
+    assert f"waiting for n3 at 127.0.0.1:{n3.peer_port}" in answer.json()["detail"]
     shown = subprocess.run(
         [program("troupe"), "--endpoints", f"127.0.0.1:{n1.peer_port}", "status"], capture_output=True, text=True, timeout=30, check=False
     )
     assert "n3 is missing" in shown.stdout.splitlines()[0], shown
-    line = f"missing: n3 at 127.0.0.1:{n3.peer_port}\n"
+    line = f"waiting for n3 at 127.0.0.1:{n3.peer_port}; "
     wait_until(lambda: line in n1.process.log(), 20, "a line in the log")
     n3.start()
     for node in cluster.nodes:
         node.wait_ready()
-    assert n1.process.log(100_000).count("; missing: ") <= 3, n1.process.log()
+    assert n1.process.log(100_000).count("cluster: waiting for ") <= 3, n1.process.log()
 
 
 def test_a_node_may_be_replaced_until_all_have_met(cluster):

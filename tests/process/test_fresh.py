@@ -15,7 +15,8 @@ from lib.fresh.main import script_of  # noqa: E402
 from lib.package import debian  # noqa: E402
 
 README = (CHECKOUT / "README.md").read_text(encoding="utf-8")
-WORKING = {"deploy/quickstart": "", "tests/run": "", "apt-get": "", "curl": "echo hello", "etcdctl": "echo hello"}
+WORKING = {"deploy/quickstart": "", "tests/run": "", "apt-get": "", "curl": "echo hello", "etcdctl": "echo hello",
+           "python3": "echo Ada"}
 ISOLATE = "import sys; from lib.package import debian; debian.isolated(sys.argv[1:])"
 
 
@@ -25,6 +26,7 @@ ISOLATE = "import sys; from lib.package import debian; debian.isolated(sys.argv[
     ("quickstart", {"deploy/quickstart": '[ "$1" != stop ]'}, False),
     ("quickstart", {"curl": "echo not found"}, False),
     ("quickstart", {"etcdctl": "echo hello; exit 1"}, False),
+    ("quickstart", {"python3": "echo None"}, False),
     ("tests", {}, True),
     ("tests", {"tests/run": "exit 1"}, False),
 ])

@@ -75,6 +75,19 @@ def test_three_nodes_by_peers(start):
     assert http_request(ports[0], "GET", "/v1/kv/a").body == b"1"
 
 
+def test_two_of_three_nodes_name_the_third_as_the_user_did(start):
+    *ports, third = (port_with_peer_port() for _ in range(3))
+    nodes = [start("--port", str(port), "--node-id", str(node_id), "--peers", f"localhost:{other},localhost:{third}")
+             for node_id, (port, other) in enumerate((ports, ports[::-1]))]
+    for node in nodes:
+        for line in (f"waiting for the node at 127.0.0.1:{third}; ",
+                     f"the node at 127.0.0.1:{third} (its peer port is {third - 1000}): Connection refused"):
+            wait_until(lambda: line in node.log(), 30, node.log)
+    refused = http_request(ports[0], "GET", "/readyz").json()["detail"]
+    assert f"it is waiting for the node at 127.0.0.1:{third};" in refused
+    assert http_request(ports[0], "GET", "/v1/cluster").json()["health"]["problems"] == [f"127.0.0.1:{third} is missing"]
+
+
 def test_environment_and_flags(start, tmp_path):
     port, other = port_with_peer_port(), port_with_peer_port()
     environment = {"TROUPE_PORT": str(other), "TROUPE_DATA_DIR": str(tmp_path / "from-environment"), "TROUPE_NODE_ID": "7"}

@@ -26,7 +26,7 @@ refusal no_leader_known(const raft_context& ctx) {
   auto& f = ctx.forming;
   if (!ctx.core && !f.nodes.empty()) {
     why = "the cluster has not formed yet";
-    if (!f.missing.empty()) why += "; missing: " + f.missing;
+    if (!f.missing.empty()) why += ": it is waiting for " + f.missing;
     if (!f.problem.empty()) why += "; " + f.problem;
   }
   if (ctx.is_below_floor() && (ctx.cluster_level() > feature_level_first || ctx.facts.revision))

@@ -21,9 +21,10 @@ ROOT = DIRECTORY / "root"
 CLONE = "/srv/troupe"
 CLONE_OUTSIDE = ROOT / CLONE.lstrip("/")
 CACHE = "/root/.cache/ccache"
-PARTS = {"quickstart": "deploy/quickstart", "tests": "tests/run"}  # the first command of each paragraph
+PARTS = {"quickstart": "deploy/quickstart", "tests": "tests/run"}
 READS = re.compile(r"(curl (?!-X)|etcdctl )")
 WRITTEN = "hello"
+STORED_FROM_PYTHON = "Ada"
 
 
 def parse(arguments):
@@ -51,23 +52,31 @@ def parse(arguments):
     return options
 
 
+def showing(command, expected):
+    """Lines of a script that fails unless the command prints this word."""
+    return [f"said=$({command}\n)", 'echo "$said"',
+            f"[[ $said == *{expected}* ]] || {{ echo 'this answer lacks \"{expected}\"'; exit 1; }}"]
+
+
+def lines_of(line):
+    """Lines of a script for a line of the README. A read has to show the value that was written."""
+    command, _, comment = (text.strip() for text in line.partition(" # "))
+    lines = [f"printf '\\n$ %s\\n' {shlex.quote(command)}"]
+    if comment.startswith("apt install "):
+        lines.append(f"DEBIAN_FRONTEND=noninteractive apt-get --yes -qq {comment.removeprefix('apt ')} >/dev/null")
+    return lines + (showing(command, WRITTEN) if READS.match(command) else [command])
+
+
 def script_of(part, readme):
-    """A part of the README's first sh block, for `bash -e`. Each read has to show the value that it wrote."""
-    block = re.search(r"(?ms)^```sh\n(.*?)^```$", readme)[1]
-    found = [paragraph for paragraph in block.split("\n\n") if paragraph.startswith(PARTS[part])]
-    if len(found) != 1:
-        raise ValueError(f"the first sh block of README.md has no single paragraph that begins with {PARTS[part]}")
-    lines = ['curl() { command curl --no-progress-meter --noproxy localhost "$@"; }']
-    for line in found[0].splitlines():
-        command, _, comment = (text.strip() for text in line.partition(" # "))
-        if comment.startswith("apt install "):
-            lines.append(f"DEBIAN_FRONTEND=noninteractive apt-get --yes -qq {comment.removeprefix('apt ')} >/dev/null")
-        lines.append(f"printf '\\n$ %s\\n' {shlex.quote(command)}")
-        if READS.match(command):
-            lines += [f"said=$({command})", 'echo "$said"',
-                      f"[[ $said == *{WRITTEN}* ]] || {{ echo 'this answer lacks \"{WRITTEN}\"'; exit 1; }}"]
-        else:
-            lines.append(command)
+    """One of the README's two commands, for `bash -e`. The quickstart is followed by the requests to its nodes."""
+    commands, requests = re.findall(r"(?ms)^```sh\n(.*?)^```$", readme)
+    (command,) = (line for line in commands.splitlines() if line.startswith(PARTS[part]))
+    lines = ['curl() { command curl --no-progress-meter --noproxy localhost "$@"; }', *lines_of(command)]
+    if part == "quickstart":
+        python, program = re.search(r"(?ms)`([^`\n]*python3)`.*?^```python\n(.*?)^```$", readme).groups()
+        lines += showing(f"{python} -c {shlex.quote(program)}", STORED_FROM_PYTHON)
+        for line in [*requests.splitlines(), "deploy/quickstart stop"]:
+            lines += lines_of(line)
     return "\n".join(lines)
 
 

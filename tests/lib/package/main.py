@@ -156,11 +156,13 @@ class OnMachine:
         wait_until(lambda: self.machine.succeeds("grep --quiet 'was reopened' /var/log/troupe/trouped.log"), 20, "the node writes to a new file")
 
     def three_nodes(self):
-        """Started by the commands of the manual, beside the service."""
+        """Started by the commands of the manual, on the ports of the stopped service."""
+        self.machine.output("systemctl stop troupe")
         started = time.monotonic()
-        said = self.machine.output(f"cd $(mktemp -d) && {{ {commands_of('Three nodes on one machine')} }}; ends=$?; kill $(jobs -p); exit $ends", timeout=README_SECONDS)
+        said = self.machine.output(f"cd $(mktemp -d) && {{ {commands_of('Three nodes on one machine')} }}; ends=$?; kill $(jobs -p); wait; exit $ends", timeout=README_SECONDS)
         assert "3 of 3 voters" in said and "hello" in said, said
         print(f"  after {time.monotonic() - started:.1f} s", flush=True)
+        self.machine.output("systemctl start troupe")
 
     def several_machines(self):
         """docs/operate/install.md, "A cluster of several machines". Here the machines are addresses of the loopback device."""

@@ -1,4 +1,4 @@
-# For a tag such as v0.4.0: a draft release with archives, Debian packages, an image, the clients and checksums.
+# For a tag such as v0.7.0: a draft release with archives, Debian packages, an image, the clients and checksums.
 name: release
 
 on:
@@ -23,14 +23,14 @@ jobs:
     timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: deploy/package --optimize --out dist
       - name: The tag names the version of the programs
         run: test "v$(build/quickstart/bin/trouped --version)" = "$GITHUB_REF_NAME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist-${{ matrix.runner }}
           path: dist
@@ -42,12 +42,12 @@ jobs:
       options: --user root
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates flit
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: deploy/install-toolchain node
       - run: deploy/package-clients dist
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist-clients
           path: dist
@@ -58,17 +58,17 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: dist-*
           path: artifacts
       # One by one, because both architectures have made the packages that are the same for all.
       - run: mkdir dist && for directory in artifacts/*; do cp "$directory"/* dist; done
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
+      - uses: docker/setup-qemu-action@v4
+      - uses: docker/setup-buildx-action@v4
       - name: One image for both architectures
         run: >-
           docker buildx build --file deploy/Dockerfile --platform linux/amd64,linux/arm64

@@ -26,19 +26,19 @@ jobs:
       CCACHE_DIR: /var/cache/ccache
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # tests/compat builds the releases
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: /var/cache/ccache
           key: ccache-${{ matrix.command }}-${{ github.sha }}
           restore-keys: ccache-${{ matrix.command }}-
       - run: deploy/install-dependencies --tests
       - run: ${{ matrix.command }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure() && matrix.command == 'tests/run --all'
         with:
           name: test-results

@@ -50,7 +50,7 @@ inline constexpr feature_level places = 16; ///< and boosts, rules, parts of wor
 inline constexpr feature_level shared_leases = 18;
 inline constexpr feature_level sealed_compactions = 18; ///< storage::key_space::seal()
 inline constexpr feature_level certificate_names = 18;  ///< colons, and administrators without a password
-inline constexpr feature_level values_on_disk = 19; ///< snapshots without values, and hashes of checksums
+inline constexpr feature_level values_on_disk = 19;     ///< snapshots without values, and hashes of checksums
 inline constexpr feature_level html_text = 21;
 inline constexpr feature_level collection_models = 22;
 /// A write keeps what it does not name: settings, vectors, a TTL, the rest of a record. And numeric compares.

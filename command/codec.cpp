@@ -171,7 +171,7 @@ std::vector<std::uint64_t> request_ids(std::string_view bytes) {
   input_archive header{bytes.substr(1)};
   std::uint32_t count{};
   std::uint64_t first{};
-  header & count & first;
+  header& count& first;
   std::vector<std::uint64_t> ids(std::min<std::size_t>(count, bytes.size() / request_bytes_min));
   std::iota(ids.begin(), ids.end(), first);
   return ids;

@@ -47,8 +47,8 @@ result<void> validate(const command& c, const command_bounds& bounds);
 
 /// Encodes requests for a node that knows this level. A node drops a batch of a level that it does not know.
 std::string encode_requests(const std::vector<request>& batch, feature_level level = client_level_oldest);
-/// Reads a batch of any level that this build knows. A client of 0.7.0 asks for the status at the first level,
-/// and goes on at level 24 until the node has answered. errc::foreign for a batch of another version.
+/// Reads a batch of any level that this build knows. A client of 0.7.0 asks for the status at the first
+/// level, and goes on at level 24 until the node has answered. errc::foreign for a batch of another version.
 result<std::vector<request>> decode_requests(std::string_view bytes);
 /// The ids in a batch of any release, for refusing a client that is too old. Only the first can be
 /// read, and the others are counted up from it, as clients number their requests.

@@ -12,8 +12,8 @@ from typing import Any, Callable
 
 import sections
 from figures import Row
-from lib.kubernetes.checking import at_once, config_map  # type: ignore[import]
-from lib.kubernetes.control_plane import ControlPlane  # type: ignore[import]
+from long.kubernetes.checking import at_once, config_map  # type: ignore[import]
+from long.kubernetes.control_plane import ControlPlane  # type: ignore[import]
 
 from . import stores, usage
 

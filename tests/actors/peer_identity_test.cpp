@@ -95,7 +95,8 @@ TEST_F(peer_identity_test, raft_is_told_which_nodes_are_missing) {
   EXPECT_EQ(told.nodes[2].id, node_id{"n3"});
   EXPECT_EQ(told.nodes[2].http_address, "n3:8000");
   n1.link("n3:7000", false);
-  EXPECT_EQ(n1.raft.last<cluster_forming>().missing, "n2 at n2:7000 and the node at n3:8000") << "it has gone";
+  EXPECT_EQ(n1.raft.last<cluster_forming>().missing, "n2 at n2:7000 and the node at n3:8000")
+      << "it has gone";
 }
 
 TEST_F(peer_identity_test, lost_messages_are_repeated) {

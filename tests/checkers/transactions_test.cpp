@@ -1,5 +1,5 @@
 // Previous values, range reads, nesting, patches and transactions that only read. Histories are given as
-// text, as tests/nemesis records them.
+// text, as tests/long/nemesis/run records them.
 
 #include "tests/checkers/checker_support.hpp"
 #include "tests/checkers/history_text.hpp"

@@ -1,6 +1,5 @@
-troupe_test(client_files_test SOURCES text_reader_test.cpp progress_meter_test.cpp
+troupe_test(client_progress_test SOURCES progress_meter_test.cpp
   SUPPORT ${PROJECT_SOURCE_DIR}/client/cli/progress_meter.cpp LINKS troupe::files)
-troupe_test(client_imports_test SOURCES import_*_test.cpp SUPPORT packed_samples.cpp LINKS troupe::formats)
 troupe_test(client_follow_test SOURCES follow_*_test.cpp LINKS troupe::follow)
 troupe_test(client_test SOURCES *_test.cpp EXCEPT live_test.cpp LINKS troupe::client troupe::command_line troupe::storage WITH_CAF)
 

@@ -209,31 +209,30 @@ TEST(command_codec, pins_the_format_of_results) {
 }
 
 TEST(command_codec, pins_the_format_of_batches) {
-  EXPECT_EQ(hex(encode_requests({{3, 500, read_request{get_query{"k", revision_t{8}}, consistency::stale}}},
-                                24)),
-            "1c"
-            "01000000"
-            "0300000000000000"
-            "f4010000"
-            "01"
-            "00"
-            "01000000"
-            "6b"
-            "01"
-            "0800000000000000"
-            "00"
-            "01"
-            "01");
-  EXPECT_EQ(hex(encode_requests({{3, 500, write_request{blob{"c"}, true}}}, 24)),
-            "1c"
-            "01000000"
-            "0300000000000000"
-            "f4010000"
-            "00"
-            "01000000"
-            "63"
-            "01"
-            "00");
+  EXPECT_EQ(
+      hex(encode_requests({{3, 500, read_request{get_query{"k", revision_t{8}}, consistency::stale}}}, 24)),
+      "1c"
+      "01000000"
+      "0300000000000000"
+      "f4010000"
+      "01"
+      "00"
+      "01000000"
+      "6b"
+      "01"
+      "0800000000000000"
+      "00"
+      "01"
+      "01");
+  EXPECT_EQ(hex(encode_requests({{3, 500, write_request{blob{"c"}, true}}}, 24)), "1c"
+                                                                                  "01000000"
+                                                                                  "0300000000000000"
+                                                                                  "f4010000"
+                                                                                  "00"
+                                                                                  "01000000"
+                                                                                  "63"
+                                                                                  "01"
+                                                                                  "00");
   EXPECT_EQ(hex(encode_answers({{5, refusal{refusal_kind::overloaded, 250, "no"}}}, feature_level_first)),
             "05"
             "01000000"

@@ -26,7 +26,8 @@ TEST(level_22, answers_with_passages_models_and_plans_round_trip) {
   status.search.vectors_waiting = 5;
   listing.collections[0].settings.model = client_vectors(2);
   listing.collections[0].model = model_id{7};
-  const std::vector<answer> now{{1, samples::some_retrieved()}, {2, status}, {3, listing}, {4, samples::some_planned()}};
+  const std::vector<answer> now{
+      {1, samples::some_retrieved()}, {2, status}, {3, listing}, {4, samples::some_planned()}};
   EXPECT_EQ(decode_answers(encode_answers(now)).value(), now);
 }
 

@@ -1,4 +1,4 @@
-# Fuzz targets. With TROUPE_FUZZ each becomes a libFuzzer program, which tests/fuzz builds and runs, and fuzz_seeds writes
+# Fuzz targets. With TROUPE_FUZZ each becomes a libFuzzer program, which tests/long/fuzz/run builds and runs, and fuzz_seeds writes
 # the seeds for them. Otherwise one program, fuzz_corpus, runs all targets over the kept inputs and the seeds.
 
 set(pure_targets apply cluster_file commands bootstrap log_files model_dir node_file raft_core search_query search_value
@@ -46,7 +46,7 @@ if(TROUPE_FUZZ)
     target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
     set_target_properties(fuzz_${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/fuzz)
   endforeach()
-  target_sources(fuzz_import_workbook PRIVATE ../client/packed_samples.cpp)
+  target_sources(fuzz_import_workbook PRIVATE ../formats/packed_samples.cpp)
   add_executable(fuzz_seeds write_seeds.cpp ${seed_sources})
   target_link_libraries(fuzz_seeds PRIVATE fuzz_support ${fuzz_libraries} troupe_warnings)
   set_target_properties(fuzz_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/fuzz)
@@ -57,7 +57,7 @@ else()
     target_compile_definitions(fuzz_corpus PRIVATE TROUPE_FUZZ_PURE_ONLY)
   else()
     target_link_libraries(fuzz_corpus PRIVATE troupe::middleman)
-    target_sources(fuzz_corpus PRIVATE ../client/packed_samples.cpp)
+    target_sources(fuzz_corpus PRIVATE ../formats/packed_samples.cpp)
   endif()
   target_link_libraries(fuzz_corpus PRIVATE fuzz_support ${fuzz_libraries} troupe_warnings)
   troupe_test_tool(fuzz_corpus)

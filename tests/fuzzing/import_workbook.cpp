@@ -1,7 +1,7 @@
 // The parts of a workbook, since changed bytes of an archive only fail its checksums. The input has the
 // shared strings and the styles, each on its own line, and then the rows of a sheet.
 
-#include "tests/client/packed_samples.hpp"
+#include "tests/formats/packed_samples.hpp"
 #include "tests/fuzzing/import_check.hpp"
 #include "tests/fuzzing/pieces.hpp"
 

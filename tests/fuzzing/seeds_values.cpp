@@ -233,12 +233,10 @@ void make_value_seeds(const seed_sink& keep) {
   keep("apply", "proposals", proposals);
   for (auto& r : samples::requests())
     keep("commands", name("request-"), '\1' + encode_requests({r}));
-  keep("commands", "requests-of-level-24",
-       '\1' + encode_requests(samples::requests(), 24));
+  keep("commands", "requests-of-level-24", '\1' + encode_requests(samples::requests(), 24));
   auto similar = samples::some_search();
   similar.min_similarity = 0.5;
-  keep("commands", "request-min-similarity",
-       '\1' + encode_requests({{1, 500, similar}}));
+  keep("commands", "request-min-similarity", '\1' + encode_requests({{1, 500, similar}}));
   for (auto& a : samples::answers()) {
     keep("commands", name("answer-"), '\2' + encode_answers({a}));
     for (char plan = 0; plan < 11; ++plan)

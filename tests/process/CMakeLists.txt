@@ -1,5 +1,5 @@
 # The tests of this folder are pytest's (tests/run starts them); what they preload into the servers is built here.
-add_subdirectory(${PROJECT_SOURCE_DIR}/tests/crash ${PROJECT_BINARY_DIR}/tests/crash)
+add_subdirectory(${PROJECT_SOURCE_DIR}/tests/preload ${PROJECT_BINARY_DIR}/tests/preload)
 
 # What the tests of real processes run. tests/run builds this first, and the rest beside them.
 add_custom_target(for_process_tests)

@@ -6,7 +6,6 @@ import sys
 import pytest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "crash"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "client" / "python"))
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 # At the end: some test files there have the names of test files here.
@@ -37,8 +36,8 @@ def make_cluster(tmp_path):
 @pytest.fixture
 def own_network():
     """For tests that add interfaces: Chromium fails its requests when those of its network namespace change."""
-    from lib.kubernetes.loopback import only_loopback
-    from lib.nemesis.network import CannotIsolate
+    from long.kubernetes.loopback import only_loopback
+    from long.nemesis.network import CannotIsolate
 
     with contextlib.ExitStack() as stack:
         try:

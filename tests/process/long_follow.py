@@ -1,4 +1,4 @@
-"""Tests of `troupe follow` that only tests/postgres runs, because they take minutes."""
+"""Tests of `troupe follow` that only tests/long/postgres/run runs, because they take minutes."""
 
 import pathlib
 import re

@@ -1,4 +1,4 @@
-"""The console in Chromium, against three nodes. The scenarios are in tests/browser/console."""
+"""The console in Chromium, against three nodes. The scenarios are in tests/javascript/browser/console."""
 
 import functools
 import gzip

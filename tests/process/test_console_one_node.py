@@ -1,4 +1,4 @@
-"""The scenarios of tests/browser/console that need a new node each."""
+"""The scenarios of tests/javascript/browser/console that need a new node each."""
 
 import pytest
 from support.console import console_browser

@@ -16,8 +16,8 @@ from support.ports import free_port
 
 sys.path.insert(0, str(CHECKOUT / "tests"))
 
-from lib.nemesis import nodes as isolated  # noqa: E402
-from lib.nemesis.network import CannotIsolate, Network  # noqa: E402
+from long.nemesis import nodes as isolated  # noqa: E402
+from long.nemesis.network import CannotIsolate, Network  # noqa: E402
 
 AS_PROCESS_1 = ["unshare", "--pid", "--fork", "--kill-child"]
 

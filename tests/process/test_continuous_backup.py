@@ -1,4 +1,4 @@
-"""The continuous backup of real clusters, with a directory as its target. tests/backup does the same with S3."""
+"""The continuous backup of real clusters, with a directory as its target. tests/long/backup tries S3."""
 
 import datetime
 import json

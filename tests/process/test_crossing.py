@@ -1,11 +1,11 @@
-"""A few seeds of tests/crossing, and controls which show that its checks can fail."""
+"""A few seeds of tests/long/crossing/run, and controls which show that its checks can fail."""
 
 import pytest
-from lib.crossing.main import STEPS
-from lib.crossing.nodes import Difference, Nodes
-from lib.crossing.reads import READERS
-from lib.crossing.run import Run, play
-from lib.crossing.sequences import draw, shrink
+from long.crossing.main import STEPS
+from long.crossing.nodes import Difference, Nodes
+from long.crossing.reads import READERS
+from long.crossing.run import Run, play
+from long.crossing.sequences import draw, shrink
 from support.deadline import wait_until
 
 
@@ -19,7 +19,7 @@ def run(tmp_path):
 @pytest.mark.parametrize("seed", [3, 11, 19])
 def test_the_cluster_agrees_with_the_model(seed, tmp_path):
     failure = play(draw(seed, STEPS), tmp_path)
-    assert not failure, f"{failure.message}\n`tests/crossing --seed {seed}` shrinks this failure."
+    assert not failure, f"{failure.message}\n`tests/long/crossing/run --seed {seed}` shrinks this failure."
 
 
 def test_control_every_kind_of_read_detects_a_difference_from_the_model(run):

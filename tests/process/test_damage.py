@@ -11,7 +11,7 @@ from support.cluster import program
 from support.deadline import wait_until
 from test_recover import recover
 
-from durability import content_of
+from long.durability.main import content_of
 
 SMALL = {"storage": {"segment_bytes": "1MiB", "snapshot_keep_entries": 1}}
 

@@ -31,7 +31,7 @@ def node(tmp_path_factory):
 def press_execute(node, *presses, page="/docs"):
     """Presses Execute on each (operation, {parameter: text to type}), and returns the answers that the page shows."""
     browser = chromium()
-    script = CHECKOUT / "tests" / "browser" / "press_execute.mjs"
+    script = CHECKOUT / "tests" / "javascript" / "browser" / "press_execute.mjs"
     command = ["node", script, browser, f"http://localhost:{node}{page}", json.dumps(presses)]
     # Swagger UI takes about a second of CPU time for a press.
     done = subprocess.run(command, capture_output=True, text=True, timeout=300 + 10 * len(presses), check=False)

@@ -1,4 +1,4 @@
-"""The library of tests/crash: a killed process loses the data that it did not sync, and nothing else."""
+"""The library of tests/preload: a killed process loses the data that it did not sync, and nothing else."""
 
 import os
 import signal

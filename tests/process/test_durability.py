@@ -1,4 +1,4 @@
-"""A short run of tests/durability, with its negative control."""
+"""A short run of tests/long/durability/run, with its negative control."""
 
 import re
 import subprocess
@@ -8,7 +8,7 @@ from support.cluster import CHECKOUT
 
 
 def durability(*arguments):
-    done = subprocess.run([CHECKOUT / "tests" / "durability", *arguments], capture_output=True, text=True, timeout=300, check=False)
+    done = subprocess.run([CHECKOUT / "tests/long/durability/run", *arguments], capture_output=True, text=True, timeout=300, check=False)
     print(done.stdout, done.stderr)
     return done
 

@@ -10,9 +10,9 @@ import time
 import pytest
 from support.deadline import wait_until
 from support.preload import many_cores, slow_sync
-from workload import Writers, judge
+from long.durability.workload import Writers, judge
 
-from durability import content_of
+from long.durability.main import content_of
 
 # Small limits, so that a few hundred writes fill segments and compact the log.
 SMALL = {

@@ -3,7 +3,7 @@
 import shutil
 
 import pytest
-from lib.postgres.scenario import Scenario
+from long.postgres.scenario import Scenario
 from support.deadline import wait_until
 from support.followers import Followed
 from support.postgres import Postgres

@@ -10,7 +10,7 @@ from support.cluster import Cluster, program
 from support.deadline import wait_until
 from test_members import is_known_to_wait, member_ids, must, troupe
 
-from durability import content_of
+from long.durability.main import content_of
 
 FLAG = "--form-or-join"
 ALL = {"n1", "n2", "n3"}

@@ -12,12 +12,12 @@ from support.programs import CHECKOUT
 sys.path.insert(0, str(CHECKOUT / "tests"))
 
 from lib.fresh.main import script_of  # noqa: E402
-from lib.package import debian  # noqa: E402
+from long.package import debian  # noqa: E402
 
 README = (CHECKOUT / "README.md").read_text(encoding="utf-8")
 WORKING = {"deploy/quickstart": "", "tests/run": "", "apt-get": "", "curl": "echo hello", "etcdctl": "echo hello",
            "python3": "echo Ada"}
-ISOLATE = "import sys; from lib.package import debian; debian.isolated(sys.argv[1:])"
+ISOLATE = "import sys; from long.package import debian; debian.isolated(sys.argv[1:])"
 
 
 @pytest.mark.parametrize("part, changed, succeeds", [
@@ -52,7 +52,7 @@ def lent(tmp_path):
 
 
 def test_nothing_is_deleted_through_a_mount(lent, tmp_path):
-    remove = (f"import pathlib, sys; sys.path[0] = {str(CHECKOUT / 'tests')!r}; from lib.package import debian; "
+    remove = (f"import pathlib, sys; sys.path[0] = {str(CHECKOUT / 'tests')!r}; from long.package import debian; "
               "debian.remove(pathlib.Path('system'))")
     script = 'cd "$0" && mount --bind lent system/cache && "$@" 2>said'
     assert debian.isolated(["sh", "-c", script, tmp_path, sys.executable, "-B", "-c", remove]) == 1

@@ -41,7 +41,7 @@ def frames(data):
 @pytest.mark.parametrize("case", ["many_streams", "deadline", "large_messages",
                                   "reader_that_stops", "pings", "compression"])
 def test_the_grpc_js_client_passes_a_transport_case(node, case):
-    command = ["node", CHECKOUT / "tests" / "etcd3" / "transport.mjs", case, node.etcd_address, node.address]
+    command = ["node", CHECKOUT / "tests/javascript/etcd3/transport.mjs", case, node.etcd_address, node.address]
     done = subprocess.run(command, capture_output=True, text=True, timeout=90, check=False)
     assert (done.returncode, done.stdout) == (0, "passed\n"), done.stderr
 

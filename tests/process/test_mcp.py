@@ -1,4 +1,4 @@
-"""POST /mcp and `troupe mcp`. The official client plays the cases of tests/mcp/cases.mjs."""
+"""POST /mcp and `troupe mcp`. The official client plays the cases of tests/javascript/mcp/cases.mjs."""
 
 import json
 import os
@@ -40,7 +40,7 @@ def guarded(tmp_path_factory):
 
 def play(case, cluster, stdio, token=None):
     relay = [program("troupe")] if stdio else []
-    command = ["node", CHECKOUT / "tests/mcp/cases.mjs", case, cluster.nodes[0].url + "/mcp", *relay]
+    command = ["node", CHECKOUT / "tests/javascript/mcp/cases.mjs", case, cluster.nodes[0].url + "/mcp", *relay]
     environment = {**os.environ, **({"TROUPE_TOKEN": token} if token else {})}
     done = subprocess.run(command, capture_output=True, text=True, env=environment, timeout=90, check=False)
     assert (done.returncode, done.stdout) == (0, "passed\n"), done.stderr

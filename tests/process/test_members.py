@@ -8,9 +8,9 @@ from support.deadline import wait_until
 from support.ports import free_port
 from support.preload import slow_sync
 from test_failover import SMALL, more_writes
-from workload import Writers, judge
+from long.durability.workload import Writers, judge
 
-from durability import content_of
+from long.durability.main import content_of
 
 JSON = {"Content-Type": "application/json"}
 

@@ -1,4 +1,4 @@
-"""A short run of tests/nemesis: about a minute of faults. tests/nemesis --minutes N runs longer."""
+"""A short run of tests/long/nemesis/run: about a minute of faults. tests/long/nemesis/run --minutes N runs longer."""
 
 import os
 import re
@@ -9,18 +9,18 @@ import pytest
 from support.cluster import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "tests"))
-from lib.nemesis import watches  # noqa: E402
-from lib.nemesis.etcd_lock_history import CANCELLED, TAKEN, TIMED_OUT, Call, EtcdLockHistory, EtcdTenure  # noqa: E402
-from lib.nemesis.lock_history import LockHistory, Tenure  # noqa: E402
-from lib.nemesis.records import Operation  # noqa: E402
+from long.nemesis import watches  # noqa: E402
+from long.nemesis.etcd_lock_history import CANCELLED, TAKEN, TIMED_OUT, Call, EtcdLockHistory, EtcdTenure  # noqa: E402
+from long.nemesis.lock_history import LockHistory, Tenure  # noqa: E402
+from long.nemesis.records import Operation  # noqa: E402
 
 
 def nemesis(folder, *arguments, timeout):
-    """Runs tests/nemesis; the logs of a failed run stay in the test's folder."""
-    done = subprocess.run([CHECKOUT / "tests" / "nemesis", *arguments], capture_output=True, text=True, timeout=timeout,
+    """Runs tests/long/nemesis/run; the logs of a failed run stay in the test's folder."""
+    done = subprocess.run([CHECKOUT / "tests/long/nemesis/run", *arguments], capture_output=True, text=True, timeout=timeout,
                           env={**os.environ, "TMPDIR": str(folder)})
     print(done.stdout)
-    if done.returncode == 2 and "tests/nemesis:" in done.stdout:
+    if done.returncode == 2 and "tests/long/nemesis/run:" in done.stdout:
         pytest.skip(done.stdout.strip())
     return done
 

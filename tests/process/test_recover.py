@@ -9,7 +9,7 @@ import pytest
 from support.cluster import program
 from support.deadline import wait_until
 
-from durability import content_of
+from long.durability.main import content_of
 
 
 def recover(*arguments):

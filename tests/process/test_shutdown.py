@@ -6,7 +6,7 @@ import time
 
 import pytest
 from support.deadline import wait_until
-from workload import Writers
+from long.durability.workload import Writers
 
 pytestmark = pytest.mark.quiet
 

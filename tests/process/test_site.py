@@ -103,7 +103,8 @@ def test_search_and_the_copy_button_work_without_another_host(site):
     with MockServer(("127.0.0.1", 0), handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         address = f"http://127.0.0.1:{server.server_port}"
-        command = ["node", CHECKOUT / "tests/browser/read_site.mjs", browser, address, "production checklist",
+        command = ["node", CHECKOUT / "tests/javascript/browser/read_site.mjs", browser, address,
+                   "production checklist",
                    "guides/keys.html", step.command]
         try:
             done = subprocess.run(command, capture_output=True, text=True, timeout=300, check=False)

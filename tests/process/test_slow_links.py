@@ -9,8 +9,8 @@ from support.deadline import wait_until
 from support.programs import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "tests"))
-from lib.nemesis.network import CannotIsolate, Network  # noqa: E402
-from lib.nemesis.nodes import Cluster  # noqa: E402
+from long.nemesis.network import CannotIsolate, Network  # noqa: E402
+from long.nemesis.nodes import Cluster  # noqa: E402
 
 MB = 1_000_000
 BINARY = {"Content-Type": "application/octet-stream"}

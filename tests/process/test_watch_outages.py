@@ -18,7 +18,7 @@ class EventSource:
 
     def __init__(self, kind, node, folder):
         browser = chromium()
-        script = CHECKOUT / "tests" / "browser" / "follow_stream.mjs"
+        script = CHECKOUT / "tests" / "javascript" / "browser" / "follow_stream.mjs"
         command = ["node", script, f"{node.url}/v1/watch?prefix=", *([browser] if kind == "chromium" else [])]
         self.path = folder / "events"
         with self.path.open("wb") as output:

@@ -9,7 +9,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from lib.nemesis.network import Network
+from long.nemesis.network import Network
 from support.access import ask, manage, new_user, start_with_access_control
 from support.certificates import certificates, https, tls
 from support.cli import DENIED, OK, UNAVAILABLE, Cli, peers

@@ -1,6 +1,6 @@
 # Whole clusters of real actors, deterministic: docs/internals/testing.md.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-add_executable(cluster_simulation ${sources} ../lib/nemesis/caf_transactions.cpp)
+add_executable(cluster_simulation ${sources} ../long/nemesis/caf_transactions.cpp)
 troupe_link_program(cluster_simulation troupe::node_data troupe::checkers tomlplusplus::tomlplusplus)
 target_compile_definitions(cluster_simulation PRIVATE TROUPE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(cluster_simulation PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)

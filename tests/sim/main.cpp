@@ -35,7 +35,7 @@ int tell(const broken_history& b, const std::string& bug) {
   if (b.scenario.empty()) return 1;
   std::printf("%s\nbroken: scenario=%s seed=%llu checker=%s\n", b.what.c_str(), b.scenario.c_str(),
               static_cast<unsigned long long>(b.seed), b.checker.c_str());
-  std::printf("replay: tests/simulate --scenario %s --seed %llu%s\n", b.scenario.c_str(),
+  std::printf("replay: tests/long/simulate/run --scenario %s --seed %llu%s\n", b.scenario.c_str(),
               static_cast<unsigned long long>(b.seed), bug.empty() ? "" : (" --bug " + bug).c_str());
   return 1;
 }

@@ -22,7 +22,7 @@ char current_history[256];
 void note_history(const std::string& scenario, std::uint64_t seed) {
   std::snprintf(current_history, sizeof current_history,
                 "\nbroken: scenario=%s seed=%llu checker=assertion\n"
-                "replay: tests/simulate --scenario %s --seed %llu\n",
+                "replay: tests/long/simulate/run --scenario %s --seed %llu\n",
                 scenario.c_str(), static_cast<unsigned long long>(seed), scenario.c_str(),
                 static_cast<unsigned long long>(seed));
 }

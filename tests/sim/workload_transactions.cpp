@@ -1,7 +1,7 @@
 // The operations that use what feature level 10 adds to transactions. They are translated like those of the
 // nemesis clients, and judged by the checkers.
 
-#include "tests/lib/nemesis/caf_transactions.hpp"
+#include "tests/long/nemesis/caf_transactions.hpp"
 #include "tests/sim/workload.hpp"
 
 #include <algorithm>

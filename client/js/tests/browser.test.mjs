@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { launch } from "../../../tests/browser/chromium.mjs";
+import { launch } from "../../../tests/javascript/browser/chromium.mjs";
 import { all, CHECKOUT, Cluster, freePort, LIMIT, PROGRAMS, waitUntil, WITH_MODEL } from "./support/cluster.mjs";
 import { json, scripted } from "./support/server.mjs";
 

@@ -1,4 +1,4 @@
-// Refused connections, lost answers and TLS. tests/runtimes adds Bun and Deno, by TROUPE_JS_RUNTIMES.
+// Refused connections, lost answers and TLS. tests/long/runtimes/run adds Bun and Deno, by TROUPE_JS_RUNTIMES.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";

@@ -21,9 +21,7 @@ def axis(number):
 def interrupt_a_thread(node, thread):
     """Runs the release's agent, with the release's adapter, until it waits for the user's consent."""
     source = node.build.parents[1]
-    agent = source / "tests/lib/integrations/agent.py"
-    if not agent.exists():
-        agent = source / "tests" / "integrations_lib" / "agent.py"  # its place in release 0.5.0
+    (agent,) = (*source.glob("tests/*/integrations/agent.py"), *source.glob("tests/integrations_lib/agent.py"))
     command = [langgraph.python(), agent, node.address, "blocking"]
     said = subprocess.run(command, input=f"{thread}: order a kettle\n", env=langgraph.environment(source),
                           stdout=subprocess.PIPE, text=True, timeout=300, check=True).stdout

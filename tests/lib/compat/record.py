@@ -38,7 +38,8 @@ def feature_level(build, folder):
 
 def write_data(data_set, openings, build, folder):
     """Makes data.tar.xz in the folder."""
-    run(["c++", "-std=c++23", "-shared", "-fPIC", CHECKOUT / "tests/crash/shifted_clock.cpp", "-o", "clock.so"], folder)
+    source = CHECKOUT / "tests/preload/shifted_clock.cpp"
+    run(["c++", "-std=c++23", "-shared", "-fPIC", source, "-o", "clock.so"], folder)
     (folder / "shift").write_bytes(struct.pack("q", CLOCK_SHIFT_NS))
     future = {"LD_PRELOAD": str(folder / "clock.so"), "SHIFTED_CLOCK_FILE": str(folder / "shift")}
     settings = {**SETTINGS, "storage": SETTINGS["storage"] | getattr(data_set, "STORAGE", {}),

@@ -18,7 +18,7 @@ from support.programs import CHECKOUT
 
 LIMIT_SECONDS = 1800  # of one suite
 GRACE_SECONDS = 1
-# What the earlier tests read of their checkout.
+# What the earlier tests read of their checkout. All paths of this file are those of the last release.
 COPIED = ("client/python", "deploy", "docs", "examples", "tests/client", "tests/crash", "tests/process")
 JAVASCRIPT = ("client/js", "examples/shop", "tests/browser", "tests/typescript")
 NODE_TEST = ('node client/js/build.mjs && exec node --test --test-reporter=spec --test-reporter-destination=stdout '

@@ -12,7 +12,7 @@ import subprocess
 import sys
 import time
 
-from lib.package import debian
+from long.package import debian
 from support.other_commit import run, short_name
 from support.programs import CHECKOUT
 

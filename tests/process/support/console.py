@@ -1,4 +1,4 @@
-"""Plays the scenarios of tests/browser/console in one Chromium."""
+"""Plays the scenarios of tests/javascript/browser/console in one Chromium."""
 
 import contextlib
 import json
@@ -22,7 +22,7 @@ CONTROLS = {
 def console_browser():
     """Yields run(scenario, on), which raises if the scenario fails, and leaves all nodes of that cluster running."""
     browser = chromium()
-    command = ["node", CHECKOUT / "tests" / "browser" / "console" / "driver.mjs", browser]
+    command = ["node", CHECKOUT / "tests" / "javascript" / "browser" / "console" / "driver.mjs", browser]
 
     def exchange(message):
         print(json.dumps(message), file=driver.stdin, flush=True)

@@ -1,4 +1,4 @@
-"""Environment variables that preload a library of tests/crash into a program."""
+"""Environment variables that preload a library of tests/preload into a program."""
 
 import pathlib
 import sys

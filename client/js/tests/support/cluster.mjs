@@ -14,7 +14,7 @@ import { Client } from "troupe";
 export const CHECKOUT = fileURLToPath(new URL("../../../..", import.meta.url));
 export const PROGRAMS = join(process.env.TROUPE_BUILD_DIR ?? join(CHECKOUT, "build/release"), "bin");
 /** React, Autocomplete and their like. */
-export const LIBRARIES = join(CHECKOUT, "tests/typescript/node_modules");
+export const LIBRARIES = join(CHECKOUT, "tests/javascript/typescript/node_modules");
 const MODEL_DIR = join(CHECKOUT, "build/model/all-MiniLM-L6-v2");
 /** Settings for the model that deploy/fetch-model brings. */
 export const WITH_MODEL = `[embedding]\nprovider = "builtin"\nmodel_dir = "${MODEL_DIR}"`;

@@ -24,6 +24,11 @@ if(TROUPE_MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# Without these, libstdc++ waits until a time of day, so setting the clock back prolongs every timed wait. A GCC that
+# was built for an old C library, as conda-forge's is, leaves them undefined. Every supported glibc has the functions.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1 _GLIBCXX_USE_PTHREAD_MUTEX_CLOCKLOCK=1
+                        _GLIBCXX_USE_PTHREAD_RWLOCK_CLOCKLOCK=1)
+
 # GCC's runtime libraries are newer than the system's, and may be where the loader does not look.
 foreach(library libstdc++.so.6 libgcc_s.so.1 libasan.so)
   find_file(path_of_${library} ${library} PATHS ${CMAKE_CXX_IMPLICIT_LINK_DIRECTORIES}

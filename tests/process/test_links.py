@@ -56,3 +56,18 @@ def test_a_name_that_is_not_answered_keeps_no_healthy_nodes_apart(tmp_path):
         second.start().wait_ready(30)
         says(second, rf"no connection for \d+ s: {gone.id} at {gone.id}.test:\d+: the name servers do not answer for {gone.id}.test\n")
         assert second.terminate() == 0, "a name that is being looked up delays no end"
+
+
+def test_setting_the_clock_back_prolongs_no_wait(tmp_path):
+    """To a node whose clock is ahead of the kernel's, each wait for a time of day lasts a day longer."""
+    silent = tmp_path / "silent"
+    silent.write_text("n2.test\n")
+    names, clock = preload.silent_names(silent), preload.shifted_clock(tmp_path / "shift", 86_400)
+    environment = {**names, **clock, "LD_PRELOAD": f"{names['LD_PRELOAD']} {clock['LD_PRELOAD']}"}
+    folder = certificates(tmp_path / "certificates", "n1", "n2")
+    with Cluster(tmp_path / "cluster", size=2, settings={"tls": tls(folder)}, environment=environment) as cluster:
+        n1, n2 = cluster.nodes
+        text = cluster.config_path.read_text()
+        cluster.config_path.write_text(text.replace(f"127.0.0.1:{n2.peer_port}", f"n2.test:{n2.peer_port}"))
+        says(n1.start(), "the name servers do not answer for n2.test")
+        assert n1.terminate() == 0

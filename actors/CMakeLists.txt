@@ -1,3 +1,7 @@
+troupe_unit(raft raft/* raft/requests/*)
+troupe_unit(raft_parts raft/*/*)
+troupe_unit(search search/*)
+troupe_unit(storage storage/* watch/*)
 troupe_library(actors FOLDERS . backup cluster raft raft/leases raft/members raft/replicas raft/requests
   raft/resources search storage watch PRECOMPILED caf
   LINKS troupe::backup troupe::messages troupe::config troupe::storage troupe::search troupe::raft troupe::values spdlog::spdlog)

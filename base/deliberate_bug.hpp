@@ -1,8 +1,8 @@
 #pragma once
 
 // Bugs that can be switched on to test the tests. docs/internals/testing.md lists them and how soon each is
-// found. They exist only in a build configured with TROUPE_DELIBERATE_BUGS, which contains no server; in
-// every other build deliberately() is the constant false and the compiler removes the code.
+// found. They exist only in the program cluster_simulation_with_bugs; in every other one deliberately() is
+// the constant false and the compiler removes the code.
 
 #include <array>
 #include <string_view>

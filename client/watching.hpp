@@ -38,5 +38,5 @@ caf::actor spawn_watch(caf::actor_system& system, store_actor store, watch_keys 
 
 } // namespace troupe::client
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::revision_events)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::watch_compacted)
+TROUPE_LOCAL_MESSAGE(troupe::revision_events)
+TROUPE_LOCAL_MESSAGE(troupe::client::watch_compacted)

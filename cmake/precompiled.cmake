@@ -1,7 +1,7 @@
 # Precompiled headers that all targets share. Parsing them takes longer than compiling most sources.
 
 set(headers_of_values algorithm charconv chrono cmath deque filesystem functional map set span
-  command/codec.hpp command/command_archive.hpp command/request.hpp)
+  base/archive.hpp base/compiled_format.hpp command/codec.hpp command/request.hpp)
 set(headers_of_caf ${headers_of_values} caf/all.hpp caf/io/all.hpp messages/requests.hpp messages/type_ids.hpp
   cmake/compiled_fmt.hpp)
 set(links_of_caf CAF::io spdlog::spdlog)
@@ -17,8 +17,9 @@ function(troupe_precompile target set)
     return()
   endif()
   set(owner precompiled_${set})
-  if(target IN_LIST hardly_optimised) # quick_build.cmake
-    string(APPEND owner _hardly_optimised)
+  get_target_property(is_less_optimised ${target} TROUPE_LESS_OPTIMISED)
+  if(is_less_optimised)
+    string(APPEND owner _less_optimised)
   endif()
   set(links Boost::headers Boost::serialization ${links_of_${set}})
   if(NOT TARGET ${owner})
@@ -31,8 +32,8 @@ function(troupe_precompile target set)
     target_precompile_headers(${owner} PRIVATE ${headers})
     if(set MATCHES _tests)
       troupe_test_tool(${owner})
-    elseif(target IN_LIST hardly_optimised)
-      target_compile_options(${owner} PRIVATE -Og)
+    elseif(is_less_optimised)
+      troupe_optimise_less(${owner})
     endif()
   endif()
   target_link_libraries(${target} PRIVATE ${links})

@@ -2,14 +2,17 @@
 
 # The tests that start threads. In all others the thread sanitizer can find nothing: the pure directories start none.
 add_custom_target(threaded_tests)
+# What tests/run builds without --all. The tests of other programs have the label "extended".
+add_custom_target(quick_tests)
 
-# troupe_test(<name> SOURCES <patterns> [EXCEPT <files>] [SUPPORT <files>] LINKS ... [WITH_CAF]): a program under
-# <build>/tests, registered in CTest as one test of that name. A file belongs to the first call whose patterns match it.
-# SUPPORT names sources without tests. The environment variable TROUPE_SOURCE_DIR is the path of the checkout.
+# troupe_test(<name> SOURCES <patterns> [EXCEPT <files>] [SUPPORT <files>] LINKS ... [WITH_CAF] [LABEL <label>]):
+# a program under <build>/tests, registered in CTest as one test of that name. A file belongs to the first call whose
+# patterns match it. SUPPORT names sources without tests. The environment variable TROUPE_SOURCE_DIR is the path of the
+# checkout. The label "deadlines" is for tests that wait for sockets or threads, and the default WITH_CAF.
 #
 # With TROUPE_TEST_PER_FILE each file is a program instead: tests/net/openapi_test.cpp is net_openapi_test.
 function(troupe_test name)
-  cmake_parse_arguments(arg "WITH_CAF" "" "SOURCES;EXCEPT;SUPPORT;LINKS" ${ARGN})
+  cmake_parse_arguments(arg "WITH_CAF" "LABEL" "SOURCES;EXCEPT;SUPPORT;LINKS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${arg_SOURCES})
   get_directory_property(taken TROUPE_TEST_SOURCES)
   list(REMOVE_ITEM sources ${taken} ${arg_EXCEPT})
@@ -24,9 +27,10 @@ function(troupe_test name)
   set(headers values_tests)
   if(arg_WITH_CAF)
     set(headers caf_tests)
+    list(APPEND arg_LABEL deadlines)
   endif()
   if(NOT TROUPE_TEST_PER_FILE)
-    troupe_test_program(${name} "${arg_SUPPORT};${sources}" "${arg_LINKS}" ${headers})
+    troupe_test_program(${name} "${arg_SUPPORT};${sources}" "${arg_LINKS}" ${headers} "${arg_LABEL}")
     return()
   endif()
   if(arg_SUPPORT)
@@ -36,7 +40,7 @@ function(troupe_test name)
   cmake_path(GET CMAKE_CURRENT_SOURCE_DIR FILENAME directory)
   foreach(source ${sources})
     cmake_path(GET source STEM stem)
-    troupe_test_program(${directory}_${stem} ${source} "${arg_LINKS}" ${headers})
+    troupe_test_program(${directory}_${stem} ${source} "${arg_LINKS}" ${headers} "${arg_LABEL}")
   endforeach()
 endfunction()
 
@@ -51,15 +55,18 @@ function(troupe_keep_threaded list)
   set(${list} ${threaded} PARENT_SCOPE)
 endfunction()
 
-function(troupe_test_program name sources links headers)
+function(troupe_test_program name sources links headers label)
   add_executable(${name} ${sources})
-  troupe_link_program(${name} ${links} GTest::gtest GTest::gmock GTest::gtest_main)
+  target_link_libraries(${name} PRIVATE ${links} GTest::gtest GTest::gmock GTest::gtest_main troupe_warnings)
   troupe_test_tool(${name})
   troupe_precompile(${name} ${headers})
   troupe_merge(${name} 64) # bounds the compiler's memory
   add_dependencies(threaded_tests ${name})
+  if(NOT label STREQUAL extended)
+    add_dependencies(quick_tests ${name})
+  endif()
   add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 1800 ENVIRONMENT "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR}")
+  set_tests_properties(${name} PROPERTIES TIMEOUT 1800 LABELS "${label}" ENVIRONMENT "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR}")
 endfunction()
 
 # troupe_test_tool(<target>): puts a program of the tests under <build>/tests, and compiles its own sources without

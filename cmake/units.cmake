@@ -1,12 +1,31 @@
-# Which sources are compiled together in a unity build. Most of the compile time of a file goes into the headers of
-# CAF, Boost and the standard library, and a merged translation unit pays for them once.
+# Which sources are compiled together in a unity build, and how far they are optimised.
+#
+# A merged translation unit pays once for the headers of CAF, Boost and the standard library, but keeps one core busy.
+# So a release build divides the large libraries into units that take less than a minute. With TROUPE_QUICK_BUILD only
+# the hot units get -O2. All others get -O1, which compiles in half the time and runs a few percent slower.
 
 set(TROUPE_UNIT_FILES 0 CACHE STRING "Sources of one directory in a translation unit of a unity build; 0: whole targets")
 
+# troupe_unit(<name> [HOT] <patterns without .cpp>): these sources form a unit of the target that is defined next. A
+# source belongs to the first unit that names it, and the remaining ones form another. HOT: requests spend their time
+# here. tests/instructions and bench/against show whether a source has to be.
+function(troupe_unit name)
+  cmake_parse_arguments(arg "HOT" "" "" ${ARGN})
+  foreach(pattern ${arg_UNPARSED_ARGUMENTS})
+    file(GLOB sources CONFIGURE_DEPENDS ${pattern}.cpp)
+    if(NOT sources)
+      message(FATAL_ERROR "The unit ${name} names ${pattern}.cpp, which does not exist")
+    endif()
+    foreach(source ${sources})
+      get_source_file_property(taken ${source} TROUPE_UNIT)
+      if(NOT taken)
+        set_source_files_properties(${source} PROPERTIES TROUPE_UNIT ${name} TROUPE_HOT ${arg_HOT})
+      endif()
+    endforeach()
+  endforeach()
+endfunction()
+
 # troupe_merge(<target> [<sources in one unit>]): divides the sources of the target into translation units.
-#
-# Sources that know of deliberate bugs get a unit of their own. The preset "bugs" then differs from "release" in these
-# units alone, and takes the others from the compiler cache.
 function(troupe_merge target)
   set(files_max ${TROUPE_UNIT_FILES})
   if(ARGC GREATER 1 AND files_max EQUAL 0)
@@ -14,34 +33,48 @@ function(troupe_merge target)
   endif()
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
   get_target_property(sources ${target} SOURCES)
-  set(aware_of_bugs)
+  list(FILTER sources INCLUDE REGEX "\\.cpp$")
   foreach(source ${sources})
-    cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE path)
-    file(STRINGS ${source} includes_bugs REGEX "^#include \"base/deliberate_bug.hpp\"" LIMIT_COUNT 1)
-    if(includes_bugs AND TROUPE_DELIBERATE_BUGS)
-      list(APPEND aware_of_bugs "#include \"${path}\"\n")
-      list(REMOVE_ITEM sources ${source})
-    elseif(includes_bugs AND TROUPE_UNIT_FILES EQUAL 0 AND CMAKE_BUILD_TYPE STREQUAL Release)
-      set(unit bugs)
-    elseif(files_max EQUAL 0)
-      set(unit all)
-    else()
+    get_source_file_property(unit ${source} TROUPE_UNIT)
+    if(files_max GREATER 0)
+      cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE path)
       cmake_path(GET path PARENT_PATH directory)
       cmake_path(GET directory FILENAME directory)
       list(APPEND seen_in_${directory} ${source})
       list(LENGTH seen_in_${directory} count)
       math(EXPR number "(${count} - 1) / ${files_max}")
       set(unit ${directory}_${number})
+    elseif(NOT unit OR NOT CMAKE_BUILD_TYPE STREQUAL Release) # Without precompiled headers, few units are cheaper.
+      set(unit other)
     endif()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${unit})
   endforeach()
-  if(aware_of_bugs)
-    # A definition on a source would take it out of its unit, so the unit is made here.
-    list(JOIN aware_of_bugs "" lines)
-    set(unit ${CMAKE_CURRENT_BINARY_DIR}/${target}_with_bugs.cpp)
-    file(CONFIGURE OUTPUT ${unit} CONTENT "#define TROUPE_DELIBERATE_BUGS\n${lines}")
-    # The bugs are found sooner than -O2 compiles them.
-    set_source_files_properties(${unit} PROPERTIES COMPILE_OPTIONS -Og SKIP_PRECOMPILE_HEADERS ON)
-    set_target_properties(${target} PROPERTIES SOURCES "${sources};${unit}")
+endfunction()
+
+# troupe_take_hot(<list of sources> <list for the hot ones>): moves them, if they are optimised further than the others.
+function(troupe_take_hot from to)
+  set(${to} "")
+  foreach(source ${${from}})
+    get_source_file_property(is_hot ${source} TROUPE_HOT)
+    if(is_hot AND TROUPE_QUICK_BUILD)
+      list(APPEND ${to} ${source})
+      list(REMOVE_ITEM ${from} ${source})
+    endif()
+  endforeach()
+  return(PROPAGATE ${from} ${to})
+endfunction()
+
+# troupe_optimise_less(<target>): for a target without hot sources. Call it before troupe_precompile.
+function(troupe_optimise_less target)
+  if(TROUPE_QUICK_BUILD)
+    target_compile_options(${target} PRIVATE -O1)
+    set_target_properties(${target} PROPERTIES TROUPE_LESS_OPTIMISED ON)
   endif()
+endfunction()
+
+# troupe_link_hot_first(<program>): of the copies of an inline function, a linker keeps the first. The program has to
+# link all libraries that have hot units.
+function(troupe_link_hot_first program)
+  get_property(objects GLOBAL PROPERTY TROUPE_HOT_OBJECTS)
+  target_link_libraries(${program} PRIVATE ${objects})
 endfunction()

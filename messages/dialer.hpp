@@ -3,9 +3,10 @@
 // The dialer opens connections for peer links, so that neither a link nor CAF's middleman blocks on an
 // address that does not answer. Local messages only.
 
+#include "messages/local_message.hpp"
+
 #include <caf/actor_control_block.hpp>
 #include <caf/actor_system.hpp>
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/error.hpp>
 #include <caf/message.hpp>
 #include <caf/sec.hpp>
@@ -38,4 +39,4 @@ inline std::string dial_failure(const caf::error& e, const caf::actor_system& sy
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::dial_request)
+TROUPE_LOCAL_MESSAGE(troupe::dial_request)

@@ -5,8 +5,8 @@
 // for another's.
 
 #include "command/request.hpp"
+#include "messages/local_message.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <vector>
@@ -31,5 +31,5 @@ using request_handler_actor = caf::typed_actor<caf::reacts_to<request_batch, ans
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::request_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::answer_batch)
+TROUPE_LOCAL_MESSAGE(troupe::request_batch)
+TROUPE_LOCAL_MESSAGE(troupe::answer_batch)

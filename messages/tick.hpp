@@ -1,6 +1,6 @@
 #pragma once
 
-#include <caf/allowed_unsafe_message_type.hpp>
+#include "messages/local_message.hpp"
 
 #include <cstdint>
 
@@ -13,4 +13,4 @@ struct tick {
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::tick)
+TROUPE_LOCAL_MESSAGE(troupe::tick)

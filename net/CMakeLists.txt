@@ -1,5 +1,5 @@
-# Each library is one translation unit, which compiles the templates of Asio and of the requests again. So there are few:
-# apart from troupe::serving stands only what the clients or the fuzz targets need without it.
+# Each library compiles the templates of Asio and of the requests again. So there are few: apart from troupe::serving
+# stands only what the clients or the fuzz targets need without it.
 
 set(docs_ui_dist ${CMAKE_CURRENT_SOURCE_DIR}/docs-ui/node_modules/swagger-ui-dist)
 if(NOT TROUPE_WEB_PAGES)
@@ -39,6 +39,7 @@ foreach(protocol http rest mcp grpc)
   list(REMOVE_ITEM ${protocol}_sources ${serving_sources})
 endforeach()
 
+troupe_unit(connections HOT http/connection http/parser http/target http/wire)
 troupe_library(rest FOLDERS transport SOURCES ${http_sources} ${rest_sources} ${mcp_sources}
   ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp PRECOMPILED values
   LINKS troupe::formats troupe::jwt troupe::secrets troupe::tls Boost::url spdlog::spdlog)
@@ -53,15 +54,18 @@ add_custom_command(OUTPUT ${generated}/net/etcd/rpc.pb.cc ${generated}/net/etcd/
 add_custom_target(generated_headers DEPENDS ${generated}/net/etcd/rpc.pb.h)
 add_library(troupe_etcd_schema STATIC ${generated}/net/etcd/rpc.pb.cc)
 add_dependencies(troupe_etcd_schema generated_headers)
+troupe_optimise_less(troupe_etcd_schema)
 set_target_properties(troupe_etcd_schema PROPERTIES UNITY_BUILD OFF) # or the compiler cache sees the build directory
 target_include_directories(troupe_etcd_schema SYSTEM PUBLIC ${generated})
 target_link_libraries(troupe_etcd_schema PUBLIC protobuf::libprotobuf)
 add_library(troupe::etcd_schema ALIAS troupe_etcd_schema)
 troupe_library(etcd_translation FOLDERS etcd/translation PRECOMPILED values LINKS troupe::etcd_schema troupe::formats)
 
+troupe_unit(session HOT grpc/headers grpc/send_queue grpc/session grpc/stream)
 troupe_library(grpc_session SOURCES ${grpc_sources} PRECOMPILED values
   LINKS troupe::secrets Boost::url ${NGHTTP2_LIBRARY} ZLIB::ZLIB)
 
+troupe_unit(etcd etcd/*)
 troupe_library(serving FOLDERS frontend etcd SOURCES ${serving_sources} PRECOMPILED caf
   LINKS troupe::etcd_translation troupe::grpc_session troupe::messages troupe::rest prometheus-cpp::core spdlog::spdlog)
 

@@ -37,4 +37,4 @@ caf::behavior ticker_behavior(caf::stateful_actor<ticker_state>* self, std::vect
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::tick_these)
+TROUPE_LOCAL_MESSAGE(troupe::tick_these)

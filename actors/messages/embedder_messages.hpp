@@ -5,12 +5,12 @@
 // embedded before they are proposed. These messages stay within a node.
 
 #include "command/vectors.hpp"
+#include "messages/local_message.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
 #include "search/model/embedder.hpp"
 #include "search/words/mistyped_word.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/sec.hpp>
 #include <caf/typed_actor.hpp>
 
@@ -120,7 +120,7 @@ using embedder_actor = answer_sink_actor::extend<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::embed_texts)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::embedded_texts)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::embed_writes)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::leadership)
+TROUPE_LOCAL_MESSAGE(troupe::embed_texts)
+TROUPE_LOCAL_MESSAGE(troupe::embedded_texts)
+TROUPE_LOCAL_MESSAGE(troupe::embed_writes)
+TROUPE_LOCAL_MESSAGE(troupe::leadership)

@@ -4,12 +4,12 @@
 // stay within a node.
 
 #include "base/deadline.hpp"
+#include "messages/local_message.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
 #include "search/engine/part_set.hpp"
 #include "storage/state/access_table.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <cstdint>
@@ -75,8 +75,8 @@ using indexer_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::merge_index)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::turn_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_report)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::index_congestion)
+TROUPE_LOCAL_MESSAGE(troupe::search_batch)
+TROUPE_LOCAL_MESSAGE(troupe::merge_index)
+TROUPE_LOCAL_MESSAGE(troupe::turn_request)
+TROUPE_LOCAL_MESSAGE(troupe::search_report)
+TROUPE_LOCAL_MESSAGE(troupe::index_congestion)

@@ -3,9 +3,9 @@
 // The link manager, which owns the links of a node. Local only.
 
 #include "actors/messages/peer_link_messages.hpp"
+#include "messages/local_message.hpp"
 #include "messages/tick.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <map>
@@ -38,5 +38,5 @@ struct links_ready {
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::wanted_peers)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::links_ready)
+TROUPE_LOCAL_MESSAGE(troupe::wanted_peers)
+TROUPE_LOCAL_MESSAGE(troupe::links_ready)

@@ -3,9 +3,9 @@
 // Messages of the log reader, which reads old entries on its own thread so that a lagging follower never
 // delays writes. Local only.
 
+#include "messages/local_message.hpp"
 #include "raft/output.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <vector>
@@ -34,7 +34,7 @@ using log_reader_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft::load_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::entries_loaded)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::verify_log_part)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_damaged)
+TROUPE_LOCAL_MESSAGE(troupe::raft::load_request)
+TROUPE_LOCAL_MESSAGE(troupe::entries_loaded)
+TROUPE_LOCAL_MESSAGE(troupe::verify_log_part)
+TROUPE_LOCAL_MESSAGE(troupe::log_damaged)

@@ -4,8 +4,8 @@
 // checks the identity of every node that connects. Local only.
 
 #include "actors/messages/link_manager_messages.hpp"
+#include "messages/local_message.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <string>
@@ -71,10 +71,10 @@ using peer_identity_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::link_state)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::handshake_received)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::link_answered)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_started)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::level_in_force)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_lost)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::members_known)
+TROUPE_LOCAL_MESSAGE(troupe::link_state)
+TROUPE_LOCAL_MESSAGE(troupe::handshake_received)
+TROUPE_LOCAL_MESSAGE(troupe::link_answered)
+TROUPE_LOCAL_MESSAGE(troupe::log_started)
+TROUPE_LOCAL_MESSAGE(troupe::level_in_force)
+TROUPE_LOCAL_MESSAGE(troupe::log_lost)
+TROUPE_LOCAL_MESSAGE(troupe::members_known)

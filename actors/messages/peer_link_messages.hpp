@@ -3,11 +3,11 @@
 // Messages between a link to another node and the other actors of this node. Local only;
 // messages/peer_protocol.hpp has the messages between the two ends of a link.
 
+#include "messages/local_message.hpp"
 #include "messages/peer_protocol.hpp"
 #include "messages/tick.hpp"
 
 #include <caf/actor_control_block.hpp>
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <cstdint>
@@ -61,6 +61,6 @@ using peer_link_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::link_send)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::link_send_handshake)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::link_identity)
+TROUPE_LOCAL_MESSAGE(troupe::link_send)
+TROUPE_LOCAL_MESSAGE(troupe::link_send_handshake)
+TROUPE_LOCAL_MESSAGE(troupe::link_identity)

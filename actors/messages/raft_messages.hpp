@@ -13,10 +13,10 @@
 #include "actors/messages/uploader_messages.hpp"
 #include "actors/messages/wal_writer_messages.hpp"
 #include "actors/messages/watch_hub_messages.hpp"
+#include "messages/local_message.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <string>
@@ -122,11 +122,11 @@ using raft_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::cluster_formed)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::cluster_forming)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer_state)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::joiner_state)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer_input)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_parts)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::prepare_stop)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::process_ready)
+TROUPE_LOCAL_MESSAGE(troupe::cluster_formed)
+TROUPE_LOCAL_MESSAGE(troupe::cluster_forming)
+TROUPE_LOCAL_MESSAGE(troupe::peer_state)
+TROUPE_LOCAL_MESSAGE(troupe::joiner_state)
+TROUPE_LOCAL_MESSAGE(troupe::peer_input)
+TROUPE_LOCAL_MESSAGE(troupe::search_parts)
+TROUPE_LOCAL_MESSAGE(troupe::prepare_stop)
+TROUPE_LOCAL_MESSAGE(troupe::process_ready)

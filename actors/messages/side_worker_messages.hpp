@@ -3,7 +3,8 @@
 // Messages of a side worker, which does the long jobs of an actor that others wait for. They stay within a
 // node.
 
-#include <caf/allowed_unsafe_message_type.hpp>
+#include "messages/local_message.hpp"
+
 #include <caf/typed_actor.hpp>
 
 #include <functional>
@@ -23,5 +24,5 @@ using side_worker_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::long_job)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::long_job_done)
+TROUPE_LOCAL_MESSAGE(troupe::long_job)
+TROUPE_LOCAL_MESSAGE(troupe::long_job_done)

@@ -4,9 +4,9 @@
 
 #include "actors/messages/storage_messages.hpp"
 #include "command/request.hpp"
+#include "messages/local_message.hpp"
 #include "raft/output.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <string>
@@ -108,16 +108,16 @@ using snapshotter_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_trigger)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_report)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft::snapshot_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_piece)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft::incoming_chunk)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::chunk_stored)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::backup_read)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::close_silent)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::tend_values)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::verify_snapshot_part)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_damaged)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::record_divergence)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_received)
+TROUPE_LOCAL_MESSAGE(troupe::snapshot_trigger)
+TROUPE_LOCAL_MESSAGE(troupe::snapshot_report)
+TROUPE_LOCAL_MESSAGE(troupe::raft::snapshot_request)
+TROUPE_LOCAL_MESSAGE(troupe::snapshot_piece)
+TROUPE_LOCAL_MESSAGE(troupe::raft::incoming_chunk)
+TROUPE_LOCAL_MESSAGE(troupe::chunk_stored)
+TROUPE_LOCAL_MESSAGE(troupe::backup_read)
+TROUPE_LOCAL_MESSAGE(troupe::close_silent)
+TROUPE_LOCAL_MESSAGE(troupe::tend_values)
+TROUPE_LOCAL_MESSAGE(troupe::verify_snapshot_part)
+TROUPE_LOCAL_MESSAGE(troupe::snapshot_damaged)
+TROUPE_LOCAL_MESSAGE(troupe::record_divergence)
+TROUPE_LOCAL_MESSAGE(troupe::snapshot_received)

@@ -5,6 +5,7 @@
 #include "base/deadline.hpp"
 #include "base/feature_level.hpp"
 #include "messages/lease_times.hpp"
+#include "messages/local_message.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
 #include "storage/snapshots/sparse_chunk.hpp"
@@ -12,7 +13,6 @@
 #include "storage/state/key_ends.hpp"
 #include "storage/state/work.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <chrono>
@@ -288,40 +288,40 @@ using storage_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::apply_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::cold_read)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::storage_facts)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::facts_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::applied_notice)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::leases_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::all_leases)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::events_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::position_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::position)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::keep_events)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::prepare_events)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::apply_step)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::read_step)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::compaction_step)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::work_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::work_estimates)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hash_state)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_hashed)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hash_keys)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hash_step)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::storage::event_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::query_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::open_read_view_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::read_view_opened)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::read_view_pull)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::read_view_chunk)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::close_read_view)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::read_view_items_pull)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::read_view_items)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::changes_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::storage::change_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::pending_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::pending_values)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_install)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_release)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_released)
+TROUPE_LOCAL_MESSAGE(troupe::apply_batch)
+TROUPE_LOCAL_MESSAGE(troupe::cold_read)
+TROUPE_LOCAL_MESSAGE(troupe::storage_facts)
+TROUPE_LOCAL_MESSAGE(troupe::facts_request)
+TROUPE_LOCAL_MESSAGE(troupe::applied_notice)
+TROUPE_LOCAL_MESSAGE(troupe::leases_request)
+TROUPE_LOCAL_MESSAGE(troupe::all_leases)
+TROUPE_LOCAL_MESSAGE(troupe::events_request)
+TROUPE_LOCAL_MESSAGE(troupe::position_request)
+TROUPE_LOCAL_MESSAGE(troupe::position)
+TROUPE_LOCAL_MESSAGE(troupe::keep_events)
+TROUPE_LOCAL_MESSAGE(troupe::prepare_events)
+TROUPE_LOCAL_MESSAGE(troupe::apply_step)
+TROUPE_LOCAL_MESSAGE(troupe::read_step)
+TROUPE_LOCAL_MESSAGE(troupe::compaction_step)
+TROUPE_LOCAL_MESSAGE(troupe::work_request)
+TROUPE_LOCAL_MESSAGE(troupe::work_estimates)
+TROUPE_LOCAL_MESSAGE(troupe::hash_state)
+TROUPE_LOCAL_MESSAGE(troupe::state_hashed)
+TROUPE_LOCAL_MESSAGE(troupe::hash_keys)
+TROUPE_LOCAL_MESSAGE(troupe::hash_step)
+TROUPE_LOCAL_MESSAGE(troupe::storage::event_batch)
+TROUPE_LOCAL_MESSAGE(troupe::query_batch)
+TROUPE_LOCAL_MESSAGE(troupe::open_read_view_request)
+TROUPE_LOCAL_MESSAGE(troupe::read_view_opened)
+TROUPE_LOCAL_MESSAGE(troupe::read_view_pull)
+TROUPE_LOCAL_MESSAGE(troupe::read_view_chunk)
+TROUPE_LOCAL_MESSAGE(troupe::close_read_view)
+TROUPE_LOCAL_MESSAGE(troupe::read_view_items_pull)
+TROUPE_LOCAL_MESSAGE(troupe::read_view_items)
+TROUPE_LOCAL_MESSAGE(troupe::changes_request)
+TROUPE_LOCAL_MESSAGE(troupe::storage::change_batch)
+TROUPE_LOCAL_MESSAGE(troupe::pending_request)
+TROUPE_LOCAL_MESSAGE(troupe::pending_values)
+TROUPE_LOCAL_MESSAGE(troupe::state_install)
+TROUPE_LOCAL_MESSAGE(troupe::state_release)
+TROUPE_LOCAL_MESSAGE(troupe::state_released)

@@ -3,8 +3,8 @@
 // The supervisor: starts a node's actors, restarts them when they end, and stops the node. Local only.
 
 #include "base/result.hpp"
+#include "messages/local_message.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <cstddef>
@@ -60,7 +60,7 @@ using supervisor_actor = caf::typed_actor<
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::fatal_failure)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::stop_node)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::ready_to_stop)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::kill_child)
+TROUPE_LOCAL_MESSAGE(troupe::fatal_failure)
+TROUPE_LOCAL_MESSAGE(troupe::stop_node)
+TROUPE_LOCAL_MESSAGE(troupe::ready_to_stop)
+TROUPE_LOCAL_MESSAGE(troupe::kill_child)

@@ -2,8 +2,9 @@
 
 // What the receivers of ticks may tell the ticker. Local only.
 
+#include "messages/local_message.hpp"
+
 #include <caf/actor_addr.hpp>
-#include <caf/allowed_unsafe_message_type.hpp>
 
 namespace troupe {
 
@@ -15,4 +16,4 @@ struct tick_soon {
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::tick_soon)
+TROUPE_LOCAL_MESSAGE(troupe::tick_soon)

@@ -3,8 +3,8 @@
 // Messages of the uploader, which writes the continuous backup on its own thread. Local only.
 
 #include "backup/upload_order.hpp"
+#include "messages/local_message.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 namespace troupe {
@@ -40,9 +40,9 @@ struct uploader_ready {
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::backup::upload_order)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::stop_uploading)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::upload_step)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::end_backup)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::upload_progress)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::uploader_ready)
+TROUPE_LOCAL_MESSAGE(troupe::backup::upload_order)
+TROUPE_LOCAL_MESSAGE(troupe::stop_uploading)
+TROUPE_LOCAL_MESSAGE(troupe::upload_step)
+TROUPE_LOCAL_MESSAGE(troupe::end_backup)
+TROUPE_LOCAL_MESSAGE(troupe::upload_progress)
+TROUPE_LOCAL_MESSAGE(troupe::uploader_ready)

@@ -4,10 +4,10 @@
 // during one fdatasync share the next. Local only.
 
 #include "base/duration_histogram.hpp"
+#include "messages/local_message.hpp"
 #include "messages/tick.hpp"
 #include "raft/output.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 namespace troupe {
@@ -78,13 +78,13 @@ struct flush_log {};
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft::persist_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::persisted_notice)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_compaction)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_reset)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_reset_done)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_health)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::release_log_reserve)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_committed)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::seal_segment)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::flush_log)
+TROUPE_LOCAL_MESSAGE(troupe::raft::persist_batch)
+TROUPE_LOCAL_MESSAGE(troupe::persisted_notice)
+TROUPE_LOCAL_MESSAGE(troupe::log_compaction)
+TROUPE_LOCAL_MESSAGE(troupe::log_reset)
+TROUPE_LOCAL_MESSAGE(troupe::log_reset_done)
+TROUPE_LOCAL_MESSAGE(troupe::log_health)
+TROUPE_LOCAL_MESSAGE(troupe::release_log_reserve)
+TROUPE_LOCAL_MESSAGE(troupe::log_committed)
+TROUPE_LOCAL_MESSAGE(troupe::seal_segment)
+TROUPE_LOCAL_MESSAGE(troupe::flush_log)

@@ -4,11 +4,11 @@
 
 #include "base/deadline.hpp"
 #include "command/collection_table.hpp"
+#include "messages/local_message.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
 #include "storage/state/change.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <cstdint>
@@ -63,6 +63,6 @@ struct watch_hub_ready {
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::watch_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::catch_up_watch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::watch_hub_ready)
+TROUPE_LOCAL_MESSAGE(troupe::watch_batch)
+TROUPE_LOCAL_MESSAGE(troupe::catch_up_watch)
+TROUPE_LOCAL_MESSAGE(troupe::watch_hub_ready)

@@ -50,6 +50,6 @@ index_saver_actor::behavior_type index_saver_behavior(index_saver_pointer self,
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::save_index)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::load_text_index)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::saver_job_end)
+TROUPE_LOCAL_MESSAGE(troupe::save_index)
+TROUPE_LOCAL_MESSAGE(troupe::load_text_index)
+TROUPE_LOCAL_MESSAGE(troupe::saver_job_end)

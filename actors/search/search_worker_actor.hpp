@@ -26,5 +26,5 @@ search_worker_actor::behavior_type search_worker_behavior(search_worker_pointer 
 
 } // namespace troupe
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::lent_search)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_job_end)
+TROUPE_LOCAL_MESSAGE(troupe::lent_search)
+TROUPE_LOCAL_MESSAGE(troupe::search_job_end)

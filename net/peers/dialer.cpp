@@ -33,7 +33,7 @@ struct thread_done {
 
 } // namespace troupe::net
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::net::thread_done)
+TROUPE_LOCAL_MESSAGE(troupe::net::thread_done)
 
 namespace troupe::net {
 

@@ -4,8 +4,7 @@
 #include "command/vectors.hpp"
 #include "storage/state/key_space_key.hpp"
 #include "storage/state/range_scan.hpp"
-
-#include <absl/container/btree_set.h>
+#include "storage/state/btree_set.hpp"
 
 #include <algorithm>
 

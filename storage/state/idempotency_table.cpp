@@ -5,8 +5,7 @@
 #include "command/codec.hpp"
 #include "command/limits.hpp"
 #include "storage/state/state_machine_memory.hpp"
-
-#include <absl/container/btree_set.h>
+#include "storage/state/btree_set.hpp"
 
 #include <algorithm>
 

@@ -9,8 +9,7 @@
 
 #include "storage/state/existence_log.hpp"
 #include "storage/state/key_space_key.hpp"
-
-#include <absl/container/btree_set.h>
+#include "storage/state/btree_set.hpp"
 
 #include <cstdint>
 #include <string_view>

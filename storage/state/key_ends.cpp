@@ -2,8 +2,8 @@
 
 #include "base/assert.hpp"
 #include "storage/state/key_space_key.hpp"
+#include "storage/state/btree_set.hpp"
 
-#include <absl/container/btree_set.h>
 
 namespace troupe::storage {
 

@@ -1,13 +1,37 @@
 # Whole clusters of real actors, deterministic: docs/internals/testing.md.
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-add_executable(cluster_simulation ${sources} ../long/nemesis/caf_transactions.cpp)
-troupe_link_program(cluster_simulation troupe::node_data troupe::checkers tomlplusplus::tomlplusplus)
-target_compile_definitions(cluster_simulation PRIVATE TROUPE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}")
-set_target_properties(cluster_simulation PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-troupe_merge(cluster_simulation)
-troupe_precompile(cluster_simulation caf)
+file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
+list(REMOVE_ITEM sources main.cpp)
+troupe_library(simulation SOURCES ${sources} ../long/nemesis/caf_transactions.cpp PRECOMPILED caf
+  LINKS troupe::node_data troupe::checkers tomlplusplus::tomlplusplus)
+target_compile_definitions(troupe_simulation PRIVATE TROUPE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}")
+
+function(simulation_program name)
+  troupe_program(${name} SOURCES ${ARGN} PRECOMPILED caf LINKS troupe::simulation)
+  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests UNITY_BUILD OFF)
+endfunction()
+
+simulation_program(cluster_simulation main.cpp)
 # The budget is suite.hpp's.
 add_test(NAME cluster_simulation COMMAND cluster_simulation --budget)
-set_tests_properties(cluster_simulation PROPERTIES TIMEOUT 900)
+set_tests_properties(cluster_simulation PROPERTIES TIMEOUT 900 LABELS extended)
 add_test(NAME cluster_simulation_is_deterministic COMMAND cluster_simulation --seeds 8 --twice)
-set_tests_properties(cluster_simulation_is_deterministic PROPERTIES TIMEOUT 300)
+set_tests_properties(cluster_simulation_is_deterministic PROPERTIES TIMEOUT 300 LABELS extended)
+
+# The sources that know of deliberate bugs are compiled once more, with the bugs. Their functions replace those of the
+# libraries in this one program, because the linker keeps the first definition.
+set(units)
+foreach(folder base raft storage backup actors node tests/sim)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
+  set(text "#define TROUPE_DELIBERATE_BUGS\n")
+  foreach(source ${sources})
+    file(STRINGS ${PROJECT_SOURCE_DIR}/${source} knows_bugs REGEX "^#include \"base/deliberate_bug.hpp\"" LIMIT_COUNT 1)
+    if(knows_bugs)
+      string(APPEND text "#include \"${source}\"\n")
+    endif()
+  endforeach()
+  file(CONFIGURE OUTPUT with_bugs/${folder}.cpp CONTENT "${text}")
+  list(APPEND units ${CMAKE_CURRENT_BINARY_DIR}/with_bugs/${folder}.cpp)
+endforeach()
+simulation_program(cluster_simulation_with_bugs ${units})
+target_link_options(cluster_simulation_with_bugs PRIVATE LINKER:--allow-multiple-definition)
+set_target_properties(cluster_simulation_with_bugs PROPERTIES EXCLUDE_FROM_ALL ON)

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [tests/run --all, tests/compat, tests/long/arm64/run]
+        command: [tests/run --all, tests/compat, tests/long/builds/run, tests/long/arm64/run]
     container:
       image: mambaorg/micromamba:2-debian12 # Debian 12 with micromamba, which fetches GCC, CMake and Node.js
       # The tests make namespaces and mounts, and leave ended processes to process 1.

@@ -1,1 +1,1 @@
-troupe_test(backup_test SOURCES *_test.cpp LINKS troupe::backup_target Threads::Threads)
+troupe_test(backup_test SOURCES *_test.cpp LINKS troupe::backup_target Threads::Threads LABEL deadlines)

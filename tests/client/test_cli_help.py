@@ -71,6 +71,7 @@ def test_the_commands_are_listed_in_small_groups():
     assert len(groups) > 3 and all(len(names) <= 12 for names in groups.values()), groups
 
 
+@pytest.mark.extended
 def test_every_command_has_an_example_of_itself():
     found = dict(helps())
     assert {"put", "member add", "recover", "help"} <= set(found)
@@ -79,6 +80,7 @@ def test_every_command_has_an_example_of_itself():
         assert all(re.search(rf"\btroupe .*\b{command}", one) for one in examples(text)), text
 
 
+@pytest.mark.extended
 def test_the_examples_run_against_a_node(shell, tmp_path):
     settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)},
                 "backup": {"target": str(tmp_path / "archive")}}

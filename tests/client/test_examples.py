@@ -14,6 +14,8 @@ from support.cluster import CHECKOUT, Cluster, program
 from support.deadline import wait_until
 from support.launcher import Process
 
+pytestmark = pytest.mark.extended
+
 NO_GENERIC_NAMES = """
 #if __has_include(<base/ids.hpp>) || __has_include(<client/client.hpp>)
 #error "the package puts generic names on the include path"

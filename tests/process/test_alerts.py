@@ -16,6 +16,8 @@ from support.deadline import wait_until
 from support.launcher import Process
 from support.ports import free_port
 
+pytestmark = pytest.mark.extended
+
 ALERTS = CHECKOUT / "deploy" / "alerts.yml"
 DASHBOARD = CHECKOUT / "deploy" / "dashboard.json"
 CASES = pathlib.Path(__file__).with_name("alerts_cases.yml")

@@ -19,6 +19,8 @@ from support.launcher import Process
 from support.ports import free_port
 from support.programs import program
 
+pytestmark = pytest.mark.extended
+
 HOME = "/a b:c/troupe"  # a colon separates the entries of the loader's path
 NAME_SERVER = "127.0.53.53"
 # nsswitch.conf, and the file of the system's authorities.

@@ -272,6 +272,7 @@ def test_without_a_quorum_only_a_stale_backup_works(make_cluster, tmp_path, surv
     assert (code, copy) == (OK, file.read_bytes()) and "of any age" in said, said
 
 
+@pytest.mark.extended
 def test_import_of_a_large_file(make_cluster, tmp_path):
     cli = Cli(peers(make_cluster(size=1).start()))
     file = tmp_path / "lines"

@@ -7,6 +7,8 @@ import xml.etree.ElementTree
 
 import pytest
 
+pytestmark = pytest.mark.extended
+
 CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(CHECKOUT / "bench"))
 

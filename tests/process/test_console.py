@@ -71,12 +71,14 @@ def test_an_empty_cluster_says_how_to_import(play):
     play("emptyCluster")
 
 
-@pytest.mark.parametrize("scenario", SCENARIOS)
+@pytest.mark.parametrize("scenario", [
+    pytest.param(name, marks=[] if name == "newcomer" else pytest.mark.extended) for name in SCENARIOS])
 def test_the_console_passes_a_scenario_on_the_sample_data(play, data, scenario):
     play(scenario)
 
 
 # Last, because it turns access control on.
+@pytest.mark.extended
 def test_the_console_manages_users_and_signs_in_with_access_control(play, data):
     play("usersRolesAndTokens")
     play("expiredTokenKeepsAnEdit")

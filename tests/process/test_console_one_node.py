@@ -5,6 +5,8 @@ from support.console import console_browser
 from support.deadline import wait_until
 from support.embedding_endpoint import Endpoint
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def play():

@@ -8,6 +8,8 @@ from long.crossing.run import Run, play
 from long.crossing.sequences import draw, shrink
 from support.deadline import wait_until
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture
 def run(tmp_path):

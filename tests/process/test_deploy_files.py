@@ -8,6 +8,8 @@ import pytest
 import yaml
 from support.programs import CHECKOUT
 
+pytestmark = pytest.mark.extended
+
 DEPLOY = CHECKOUT / "deploy"
 # A machine on which only Boost is missing.
 TOOLS = {

@@ -48,6 +48,7 @@ def test_set_get_bulk_and_delete_come_first_and_work_in_that_order_on_an_empty_n
 
 
 # Before the other test, whose examples delete keys.
+@pytest.mark.extended
 def test_what_a_newcomer_types(node):
     search, by_path, by_query = press_execute(
         node,
@@ -60,6 +61,7 @@ def test_what_a_newcomer_types(node):
     assert by_query["body"] == "hello"
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("page", ["/db/docs", "/db/docs/"])
 def test_it_works_below_the_path_of_a_proxy(node, tmp_path, page):
     proxy = Proxy(tmp_path / "proxy", [f"127.0.0.1:{node}"] * 3)
@@ -69,6 +71,7 @@ def test_it_works_below_the_path_of_a_proxy(node, tmp_path, page):
         proxy.process.kill()
 
 
+@pytest.mark.extended
 def test_every_example_works_as_it_stands(node):
     paths = http_request(node, "GET", "/openapi.json").json()["paths"].values()
     operations = [operation["operationId"] for path in paths for operation in path.values()]

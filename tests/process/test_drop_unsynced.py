@@ -7,6 +7,8 @@ import subprocess
 import pytest
 from support.preload import drop_unsynced
 
+pytestmark = pytest.mark.extended
+
 # Runs first in every child process: short names, and a function that kills it without any clean-up.
 PRELUDE = """
 import os, signal

@@ -149,6 +149,7 @@ def sides(tmp_path, make_cluster):
         yield etcd, make_cluster(etcd=True).start()
 
 
+@pytest.mark.extended
 def test_calls_and_streams_end_as_in_etcd(sides):
     choose = random.Random(SEED)
     faults = [fault for _ in range(ROUNDS) for fault in choose.sample(faults_of(choose), 4)]

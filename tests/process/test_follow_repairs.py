@@ -134,6 +134,7 @@ def test_a_database_from_an_older_copy_of_its_files_takes_the_records_back(copie
     copied.wait_equal("products")
 
 
+@pytest.mark.extended
 def test_a_table_and_a_view_end_equal_after_kills_of_all_three_programs(make_cluster):
     with Postgres() as postgres, Followed(postgres, make_cluster().start()) as followed:
         assert "are equal" in Scenario(followed, seed=1, rows=2_000).run(faults=4)

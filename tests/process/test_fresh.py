@@ -14,6 +14,8 @@ sys.path.insert(0, str(CHECKOUT / "tests"))
 from lib.fresh.main import script_of  # noqa: E402
 from long.package import debian  # noqa: E402
 
+pytestmark = pytest.mark.extended
+
 README = (CHECKOUT / "README.md").read_text(encoding="utf-8")
 WORKING = {"deploy/quickstart": "", "tests/run": "", "apt-get": "", "curl": "echo hello", "etcdctl": "echo hello",
            "python3": "echo Ada"}

@@ -5,6 +5,7 @@ import re
 import threading
 import time
 
+import pytest
 from support.deadline import wait_until
 
 BYTES = {"Content-Type": "application/octet-stream"}
@@ -69,6 +70,7 @@ class Overwriting(threading.Thread):
         self.join()
 
 
+@pytest.mark.extended
 def test_a_follower_catches_up_under_writes_however_large_the_state(make_cluster):
     settings = {
         # The state is 25 times as large as the shortest log, and a message carries a small part of it.

@@ -12,6 +12,8 @@ from support.launcher import Process
 from support.preload import slow_sync
 from test_start_lines import wait_ready
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture
 def run(tmp_path, own_network):

@@ -12,6 +12,8 @@ from support.deadline import wait_until
 from support.launcher import Process
 from support.ports import free_port
 
+pytestmark = pytest.mark.extended
+
 
 def run(*command, **options):
     done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, check=False, **options)

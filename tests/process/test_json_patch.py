@@ -152,6 +152,7 @@ def test_a_patch_by_filter_cuts_its_batches_where_their_work_would_be_refused(cl
     assert manage(cluster, BY_FILTER, {"prefix": "w/", "filter": "*", "patch": there_and_back * 20})["changed"] == 20
 
 
+@pytest.mark.extended
 def test_each_of_2000_comments_by_eight_writers_is_there_once_although_leaders_are_killed(make_cluster):
     cluster = make_cluster().start()
     cluster.wait_feature_level(30)

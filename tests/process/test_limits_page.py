@@ -4,6 +4,10 @@ import math
 import pathlib
 import re
 
+import pytest
+
+pytestmark = pytest.mark.extended
+
 CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
 SHARED = "command/limits.hpp"
 UNITS = {None: 1, "KiB": 1 << 10, "MiB": 1 << 20, "days": 86_400_000}

@@ -1,5 +1,6 @@
 """Each linter of tests/lint finds a fault in a new file, and accepts the file without it."""
 
+import subprocess
 import sys
 
 import pytest
@@ -8,6 +9,8 @@ from support.programs import CHECKOUT
 sys.path.append(str(CHECKOUT / "tests"))
 
 from lib.lint import files, linters, tidy  # noqa: E402
+
+pytestmark = pytest.mark.extended
 
 
 def complaints(root, name, text):
@@ -50,3 +53,21 @@ def test_clang_tidy_reports_faults_in_new_files_but_not_in_exempt_headers(tmp_pa
 
     assert said in check(faulty)
     assert check("int* f() { return nullptr; }\n") == ""
+
+
+def test_changed_files_are_those_that_differ_from_a_commit_or_are_new(tmp_path):
+    def git(*words):
+        subprocess.run(["git", "-C", tmp_path, "-c", "user.name=t", "-c", "user.email=t@example.com", *words],
+                       check=True, capture_output=True)
+
+    assert files.changed_since(tmp_path, "HEAD") is None, "without a history, all files are checked"
+    for name in ("same.py", "committed.py", "edited.py"):
+        (tmp_path / name).touch()
+    git("init")
+    git("add", ".")
+    git("commit", "-m", "release")
+    (tmp_path / "committed.py").write_text("a = 1\n")
+    git("commit", "-am", "change")
+    (tmp_path / "edited.py").write_text("a = 1\n")
+    (tmp_path / "new ü.py").touch()
+    assert files.changed_since(tmp_path, "HEAD~1") == {"committed.py", "edited.py", "new ü.py"}

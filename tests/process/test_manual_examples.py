@@ -7,6 +7,8 @@ from support import page_examples
 from support.archive import link_copy
 from support.programs import CHECKOUT
 
+pytestmark = pytest.mark.extended
+
 PAGES = [CHECKOUT / "README.md", CHECKOUT / "docs/index.md", *sorted(CHECKOUT.glob("docs/start/*.md")),
          *sorted(CHECKOUT.glob("docs/guides/*.md"))]
 # Other pages need machines, disks or root. Those that set something up are run too.

@@ -79,6 +79,7 @@ def wait_indexed(*nodes):
         assert "do not fit" not in node.log_path.read_text()
 
 
+@pytest.mark.extended
 @pytest.mark.quiet
 def test_nodes_stay_within_their_limit_through_loading_deletes_and_restarts(tmp_path, bulks):
     with Cluster(tmp_path, settings=limited(256)) as cluster:
@@ -176,6 +177,7 @@ def test_a_full_node_refuses_new_synonyms_but_lets_indexing_be_turned_off(tmp_pa
         assert node.request("DELETE", "/v1/collections/c?expose_keys=true").status == 200
 
 
+@pytest.mark.extended
 def test_a_directory_that_was_filled_beyond_the_limit_serves_its_keys(tmp_path, bulks):
     # Deleted values count until their history ends, and without its index the node has room to keep that.
     settings = {**limited(4096), "storage": {"history_keep_time": "1s"}}
@@ -204,6 +206,7 @@ def test_a_directory_that_was_filled_beyond_the_limit_serves_its_keys(tmp_path, 
         assert_within(144 * MIB, node)
 
 
+@pytest.mark.extended
 def test_a_follower_installs_a_snapshot_although_two_states_do_not_fit(tmp_path):
     settings = limited(160, memory_quota_bytes="100MiB")
     settings["storage"] = {"snapshot_keep_entries": 0, "segment_bytes": "4MiB"}

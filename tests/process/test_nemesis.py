@@ -14,6 +14,8 @@ from long.nemesis.etcd_lock_history import CANCELLED, TAKEN, TIMED_OUT, Call, Et
 from long.nemesis.lock_history import LockHistory, Tenure  # noqa: E402
 from long.nemesis.records import Operation  # noqa: E402
 
+pytestmark = pytest.mark.extended
+
 
 def nemesis(folder, *arguments, timeout):
     """Runs tests/long/nemesis/run; the logs of a failed run stay in the test's folder."""

@@ -24,6 +24,8 @@ from support.ports import free_port
 
 from troupe import DatabaseClient, InvalidRequest
 
+pytestmark = pytest.mark.extended
+
 NAME = "db.example.com"
 TEXT = {"Content-Type": "text/plain"}
 JSON = {"Content-Type": "application/json"}

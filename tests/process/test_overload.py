@@ -80,6 +80,7 @@ def flood(node, threads, seconds, size, bytes_max):
     return counts, refusals, sent[0]
 
 
+@pytest.mark.extended
 def test_a_stopped_follower_costs_the_leader_no_memory(tmp_path):
     with Cluster(tmp_path, settings=SMALL) as cluster:
         cluster.start()
@@ -145,6 +146,7 @@ def test_clients_that_do_not_read_cost_no_memory(tmp_path):
         assert len(node.request("GET", "/v1/kv/large").body) == MIB
 
 
+@pytest.mark.extended
 @pytest.mark.usefixtures("values_in_memory")
 def test_cpp_clients_that_do_not_read_cost_no_memory(tmp_path):
     with Cluster(tmp_path / "cluster", size=1, settings=SMALL) as cluster:

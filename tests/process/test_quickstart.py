@@ -12,6 +12,8 @@ from support.cluster import http_request
 from support.deadline import wait_until
 from support.quickstart import Checkout
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture
 def checkout(tmp_path):

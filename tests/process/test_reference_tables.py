@@ -13,6 +13,8 @@ sys.path.append(str(CHECKOUT / "tests"))
 from lib.reference import commands, metrics, regions, search_parameters, sources  # noqa: E402
 from lib.reference.regions import Table  # noqa: E402
 
+pytestmark = pytest.mark.extended
+
 REFERENCE = CHECKOUT / "docs/reference"
 
 

@@ -293,6 +293,7 @@ def test_the_log_names_the_subject_and_never_a_token(make_cluster):
     assert [part for token in (valid, expired, forged) for part in token.split(".") if part[:40] in log] == []
 
 
+@pytest.mark.extended
 def test_a_node_with_the_default_settings_serves_10000_watches(make_cluster):
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))

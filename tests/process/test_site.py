@@ -17,6 +17,8 @@ from support import page_examples
 from support.mock_server import MockServer
 from support.programs import CHECKOUT
 
+pytestmark = pytest.mark.extended
+
 
 class Page(html.parser.HTMLParser):
     def __init__(self, path):

@@ -12,6 +12,8 @@ sys.path.append(str(CHECKOUT / "tests"))
 from long.nemesis.network import CannotIsolate, Network  # noqa: E402
 from long.nemesis.nodes import Cluster  # noqa: E402
 
+pytestmark = pytest.mark.extended
+
 MB = 1_000_000
 BINARY = {"Content-Type": "application/octet-stream"}
 

@@ -57,6 +57,7 @@ def check(node, possible):
         assert answer.status in (200, 404) and (answer.body if answer.status == 200 else None) in values, key
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("seed", SEEDS)
 def test_nothing_is_lost_wherever_the_volume_fills(node, seed):
     dice = random.Random(seed)

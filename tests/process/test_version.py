@@ -10,6 +10,8 @@ import tomllib
 import pytest
 from support.programs import CHECKOUT, build_folder, program
 
+pytestmark = pytest.mark.extended
+
 RELEASES = re.findall(r"(?m)^## (\d+\.\d+\.\d+) ", (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8"))
 
 

@@ -7,6 +7,8 @@ import subprocess
 import pytest
 from support.programs import CHECKOUT
 
+pytestmark = pytest.mark.extended
+
 # Beside the release build, so that the compiler cache has nearly every object already.
 BUILD = CHECKOUT / "build/release-without-node"
 

@@ -3,6 +3,7 @@
 import os
 import pathlib
 import re
+import subprocess
 
 EXEMPT = pathlib.Path(__file__).with_name("exempt.txt")
 NOT_OURS = {"build", "dist", "node_modules", "troupe-data", "__pycache__", ".git"}
@@ -38,6 +39,17 @@ def files_with_code(root):
             if path.is_file() and (language := language_of(path)):
                 found[str(path.relative_to(root))] = language
     return dict(sorted(found.items()))
+
+
+def changed_since(root, commit):
+    """The paths that differ from that commit, also those that git does not know yet. None without that history."""
+    questions = (["diff", "-z", "--name-only", "--no-renames", "--relative", commit],
+                 ["ls-files", "-z", "--others", "--exclude-standard"])
+    listed = [subprocess.run(["git", "-C", root, *one], capture_output=True, text=True, check=False)
+              for one in questions]
+    if any(done.returncode for done in listed):
+        return None
+    return {path for done in listed for path in done.stdout.split("\0") if path}
 
 
 def is_test(path):

@@ -80,13 +80,16 @@ def check_unit(root, build, target, paths, run):
     return run(root, [*command, unit, "--", standard_library_of_gcc(), *WARNINGS, *SHALLOW], target.flags)
 
 
+def configure(root, build, run):
+    """Writes compile_commands.json and the generated headers. Returns what has failed."""
+    return run(root, CONFIGURE, [build]) or run(root, ["cmake", "--build", build, "--target"], ["generated_headers"])
+
+
 def complaints_about(root, paths, run):
     if not paths:
         return []
     build = root / "build" / "lint"
-    if failure := run(root, CONFIGURE, [build]):
-        return failure
-    if failure := run(root, ["cmake", "--build", build, "--target"], ["generated_headers"]):
+    if failure := configure(root, build, run):
         return failure
     targets = targets_of_sources(build / "compile_commands.json")
     units = collections.defaultdict(list)

@@ -14,6 +14,7 @@ LONGEST = ("console", "console_one_node", "nemesis", "slow_links", "manual_examp
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "quiet: has a bound on time that busy tests beside it could break")
+    config.addinivalue_line("markers", "extended: tests/run runs it only with --all")
     # Nodes index at niceness 5 and embed at 9. Beside other tests at 0 those threads would hardly run.
     if hasattr(config, "workerinput"):
         os.nice(max(0, 5 - os.nice(0)))

@@ -17,6 +17,7 @@
 
 #include "base/archive_error.hpp"
 #include "base/blob.hpp"
+#include "base/compiled_variant.hpp"
 #include "base/feature_level.hpp"
 #include "base/ids.hpp"
 #include "base/result.hpp"
@@ -143,6 +144,10 @@ private:
   void write(const std::variant<Ts...>& value) {
     write(static_cast<std::uint8_t>(value.index()));
     std::visit([this](auto& v) { write(v); }, value);
+  }
+  template <class Variant>
+  void write(const compiled<Variant>& value) {
+    write(static_cast<const Variant&>(value));
   }
 
   Out& out_;
@@ -276,6 +281,10 @@ private:
     auto alternative = number<std::uint8_t>();
     if (alternative >= sizeof...(Ts)) throw archive_error("variant out of range");
     read_alternative(value, alternative, std::index_sequence_for<Ts...>{});
+  }
+  template <class Variant>
+  void read(compiled<Variant>& value) {
+    read(static_cast<Variant&>(value));
   }
   template <class Variant, std::size_t... Is>
   void read_alternative(Variant& value, std::size_t alternative, std::index_sequence<Is...>) {

@@ -1,5 +1,6 @@
 # troupe::client is the library, and troupe the command line.
 
+troupe_unit(variants variants)
 troupe_unit(actors node_connection store_actor watching)
 troupe_library(client FOLDERS . PRECOMPILED caf LINKS troupe::messages troupe::middleman)
 

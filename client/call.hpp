@@ -2,6 +2,7 @@
 
 // A call of a program to a cluster, before the client turns it into requests to nodes.
 
+#include "base/compiled_variant.hpp"
 #include "client/failure.hpp"
 #include "command/request.hpp"
 
@@ -21,11 +22,11 @@ concept command_body = std::same_as<Body, transaction> || std::same_as<Body, hol
 
 /// Status and snapshot concern the node that the client is connected to.
 using call_body =
-    std::variant<transaction, hold_feature_level, grant_lease, revoke_lease, read_request, status_request,
-                 snapshot_now_request, search_request, transfer_request, member_request, backup_request,
-                 renew_leases_request, watch_request, access_change, access_request, retry_embeddings,
-                 collection_change, collections_request, skip_to_revision, verify_request, restore_notice,
-                 flush_request, set_archive>;
+    compiled_variant<transaction, hold_feature_level, grant_lease, revoke_lease, read_request, status_request,
+                     snapshot_now_request, search_request, transfer_request, member_request, backup_request,
+                     renew_leases_request, watch_request, access_change, access_request, retry_embeddings,
+                     collection_change, collections_request, skip_to_revision, verify_request, restore_notice,
+                     flush_request, set_archive>;
 
 struct call {
   call_body body;
@@ -42,9 +43,9 @@ struct call {
 /// A command_result here has been applied, as its code says; all other outcomes of a command are failures. A
 /// search_result and a watch_result contain their own outcome codes. A watch that has seen nothing in time
 /// has a result, too.
-using call_result = std::variant<command_result, query_result, cluster_status, snapshot_result, search_result,
-                                 transfer_result, member_result, backup_part, watch_result, access_listing,
-                                 failure, collection_listing, comparison>;
+using call_result = compiled_variant<command_result, query_result, cluster_status, snapshot_result,
+                                     search_result, transfer_result, member_result, backup_part, watch_result,
+                                     access_listing, failure, collection_listing, comparison>;
 
 struct call_answer {
   cluster_id cluster; ///< that the client talks to; none: no node has named it

@@ -5,6 +5,7 @@
 // needs.
 
 #include "base/blob.hpp"
+#include "base/compiled_variant.hpp"
 #include "base/connection_guard.hpp"
 #include "base/ids.hpp"
 #include "base/result.hpp"
@@ -216,8 +217,9 @@ struct switch_access {
 };
 
 struct access_change {
-  std::variant<access_role, remove_role, put_user, remove_user, add_token, remove_token, reset_administrator,
-               initial_administrator, edit_user, edit_role, switch_access, signing_key, remove_signing_key>
+  compiled_variant<access_role, remove_role, put_user, remove_user, add_token, remove_token,
+                   reset_administrator, initial_administrator, edit_user, edit_role, switch_access,
+                   signing_key, remove_signing_key>
       what;
   /// The user or role must have this tag. Only for the first four kinds of change.
   std::optional<definition_tag> if_tag = {};

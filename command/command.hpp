@@ -2,6 +2,7 @@
 
 // The content of a log entry of kind `command`.
 
+#include "base/compiled_variant.hpp"
 #include "base/feature_level.hpp"
 #include "command/access.hpp"
 #include "command/collection.hpp"
@@ -98,9 +99,9 @@ struct set_archive {
 struct command {
   std::optional<session_stamp> session;
   std::optional<idempotency_stamp> idempotency;
-  std::variant<transaction, open_session, close_session, compact_history, set_embedding, set_memory_alarm,
-               raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys, access_change,
-               retry_embeddings, collection_change, skip_to_revision, set_archive>
+  compiled_variant<transaction, open_session, close_session, compact_history, set_embedding, set_memory_alarm,
+                   raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys,
+                   access_change, retry_embeddings, collection_change, skip_to_revision, set_archive>
       body;
   /// The node that received the command adds it (with_author() in command/codec.hpp), never a client.
   caller_id author = anonymous_caller;

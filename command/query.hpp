@@ -2,6 +2,7 @@
 
 // Reads of the key space. They are not written to the log.
 
+#include "base/compiled_variant.hpp"
 #include "command/transaction.hpp"
 
 #include <algorithm>
@@ -97,7 +98,7 @@ struct versions_query {
 };
 
 using query =
-    std::variant<get_query, range_query, lease_query, lease_keys_query, directory_query, versions_query>;
+    compiled_variant<get_query, range_query, lease_query, lease_keys_query, directory_query, versions_query>;
 
 bool asks_for_vectors(const query& q);
 

@@ -3,6 +3,7 @@
 // Requests of gateways and clients to a node, and its answers. Both travel in batches and are matched by
 // request ids that the client chooses.
 
+#include "base/compiled_variant.hpp"
 #include "base/entry.hpp"
 #include "command/backup_status.hpp"
 #include "command/command.hpp"
@@ -123,10 +124,10 @@ struct local_options {
 struct request {
   std::uint64_t id = 0;              ///< chosen by the client, unique among its open requests
   std::uint32_t timeout_ms = 10'000; ///< counted from its arrival; the node then answers with a refusal
-  std::variant<write_request, read_request, status_request, snapshot_now_request, search_request,
-               transfer_request, member_request, backup_request, renew_leases_request, watch_request,
-               access_request, collections_request, verify_request, key_hash_request, restore_notice,
-               flush_request>
+  compiled_variant<write_request, read_request, status_request, snapshot_now_request, search_request,
+                   transfer_request, member_request, backup_request, renew_leases_request, watch_request,
+                   access_request, collections_request, verify_request, key_hash_request, restore_notice,
+                   flush_request>
       body;
   credentials from = {};
   local_options local = {};
@@ -275,9 +276,9 @@ struct backup_part {
 
 struct answer {
   std::uint64_t id = 0;
-  std::variant<command_result, query_result, cluster_status, snapshot_result, refusal, search_result,
-               transfer_result, member_result, backup_part, watch_result, access_listing, collection_listing,
-               comparison, key_hash>
+  compiled_variant<command_result, query_result, cluster_status, snapshot_result, refusal, search_result,
+                   transfer_result, member_result, backup_part, watch_result, access_listing,
+                   collection_listing, comparison, key_hash>
       body;
 
   friend bool operator==(const answer&, const answer&) = default;

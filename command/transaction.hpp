@@ -3,6 +3,7 @@
 // The transaction, the only command that writes keys: compares, operations for success and operations for
 // failure. Put, delete, bulk write and compare-and-set are transactions.
 
+#include "base/compiled_variant.hpp"
 #include "command/counter.hpp"
 #include "command/delete_range.hpp"
 #include "command/embedding.hpp"
@@ -36,15 +37,15 @@ struct hidden_result {
 };
 
 /// The place of an alternative is part of the encoding, so a new one comes last.
-using operation = std::variant<put_operation, delete_operation, get_operation, put_embedding_operation,
-                               increment_operation, delete_range_operation, touch_operation, range_operation,
-                               transaction, merge_patch_operation, json_patch_operation>;
+using operation = compiled_variant<put_operation, delete_operation, get_operation, put_embedding_operation,
+                                   increment_operation, delete_range_operation, touch_operation,
+                                   range_operation, transaction, merge_patch_operation, json_patch_operation>;
 
 /// Answers the operation at the same place of the branch that ran.
 using operation_result =
-    std::variant<put_result, delete_result, get_result, put_embedding_result, increment_result,
-                 delete_range_result, touch_result, lease_result, range_result, transaction_result,
-                 hidden_result, merge_patch_result, json_patch_result>;
+    compiled_variant<put_result, delete_result, get_result, put_embedding_result, increment_result,
+                     delete_range_result, touch_result, lease_result, range_result, transaction_result,
+                     hidden_result, merge_patch_result, json_patch_result>;
 
 /// Runs the operations of `success` in order if all compares hold, else those of `failure`. Applied
 /// atomically, at one revision. If it writes a key several times, the last write stays and the version of the

@@ -19,7 +19,8 @@
 #include <tuple>
 #include <utility>
 
-/// Lets actors of one process send this type, which needs no serialisation then. Use it outside of namespaces.
+/// Lets actors of one process send this type, which needs no serialisation then. Use it outside of
+/// namespaces.
 #define TROUPE_LOCAL_MESSAGE(type)                                                                           \
   CAF_ALLOW_UNSAFE_MESSAGE_TYPE(type)                                                                        \
   template <>                                                                                                \
@@ -63,11 +64,11 @@ extern template class local_elements<caf::type_erased_tuple>;
 } // namespace troupe
 
 template <class Base, class... Ts>
-  requires(troupe::is_local_message<Ts> || ...)
-class caf::detail::tuple_vals_impl<Base, Ts...> : public troupe::local_elements<Base> {
+requires(troupe::is_local_message<Ts> || ...) class caf::detail::tuple_vals_impl<Base, Ts...>
+    : public troupe::local_elements<Base> {
 public:
   template <class... Us>
-    requires std::constructible_from<std::tuple<Ts...>, Us...>
+  requires std::constructible_from<std::tuple<Ts...>, Us...>
   explicit tuple_vals_impl(Us&&... elements)
       : troupe::local_elements<Base>(types, make_type_token<Ts...>()), data_(std::forward<Us>(elements)...) {}
 

@@ -5,6 +5,7 @@
 // a restart, so every message carries the cluster, both ends, the sender's incarnation and the number of its
 // connection.
 
+#include "base/compiled_variant.hpp"
 #include "base/entry.hpp"
 #include "base/feature_level.hpp"
 #include "base/result.hpp"
@@ -228,10 +229,10 @@ struct apply_backlog {
 };
 
 using peer_message =
-    std::variant<raft::message, forward_proposals, forward_refusal, forward_transfer, peer_health,
-                 forward_member, member_answer, forward_renewal, renewal_counted, lease_times_request,
-                 lease_times_answer, backup_progress, forward_verify, hash_order, hash_answer,
-                 comparison_done, replica_report, forward_flush, flush_done, apply_backlog>;
+    compiled_variant<raft::message, forward_proposals, forward_refusal, forward_transfer, peer_health,
+                     forward_member, member_answer, forward_renewal, renewal_counted, lease_times_request,
+                     lease_times_answer, backup_progress, forward_verify, hash_order, hash_answer,
+                     comparison_done, replica_report, forward_flush, flush_done, apply_backlog>;
 
 /// Encodes a batch at a feature level that the receiver must know. The first byte is the level.
 std::string encode_peer_messages(const std::vector<peer_message>& batch,

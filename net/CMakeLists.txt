@@ -39,7 +39,10 @@ foreach(protocol http rest mcp grpc)
   list(REMOVE_ITEM ${protocol}_sources ${serving_sources})
 endforeach()
 
+list(TRANSFORM serving_sources REPLACE "\\.cpp$" "" OUTPUT_VARIABLE serving_names)
+troupe_unit(other ${serving_names})
 troupe_unit(connections HOT http/connection http/parser http/target http/wire)
+troupe_unit(routes rest/*)
 troupe_library(rest FOLDERS transport SOURCES ${http_sources} ${rest_sources} ${mcp_sources}
   ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp PRECOMPILED values
   LINKS troupe::formats troupe::jwt troupe::secrets troupe::tls Boost::url spdlog::spdlog)

@@ -6,7 +6,7 @@ troupe_library(node_data SOURCES ${data_sources} PRECOMPILED caf LINKS troupe::a
 set(recover_sources reachable_members.cpp recover_main.cpp recover_report.cpp)
 file(GLOB server_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
 list(REMOVE_ITEM server_sources ${data_sources} ${recover_sources} main.cpp)
-troupe_unit(composition actor_options actor_specs light_messages main_thread node search_setup)
+troupe_unit(composition actor_specs light_messages node)
 troupe_library(node SOURCES ${server_sources} PRECOMPILED caf
   LINKS troupe::node_data troupe::command_line troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::serving troupe::middleman spdlog::spdlog prometheus-cpp::core)
 target_compile_definitions(troupe_node PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

@@ -5,6 +5,7 @@
 // The network may lose, repeat, delay and reorder messages, but must not change or invent them. Every message
 // carries its sender's term, except the two pre-vote messages: they carry the term of the planned election.
 
+#include "base/compiled_variant.hpp"
 #include "base/entry.hpp"
 
 #include <cstdint>
@@ -137,9 +138,9 @@ struct timeout_now {
   friend bool operator==(const timeout_now&, const timeout_now&) = default;
 };
 
-using message = std::variant<pre_vote_request, pre_vote_response, vote_request, vote_response, append_request,
-                             append_response, install_snapshot, install_snapshot_response, read_index_request,
-                             read_index_response, timeout_now>;
+using message = compiled_variant<pre_vote_request, pre_vote_response, vote_request, vote_response,
+                                 append_request, append_response, install_snapshot, install_snapshot_response,
+                                 read_index_request, read_index_response, timeout_now>;
 
 /// A message and its receiver.
 struct envelope {

@@ -1,7 +1,7 @@
 #pragma once
 
-// Abseil's ordered set. Release builds keep assert() alive, with which it would check every comparison in both
-// directions. Include it only through this header.
+// Abseil's ordered set. Release builds keep assert() alive, with which it would check every comparison in
+// both directions. Include it only through this header.
 
 #pragma push_macro("NDEBUG")
 #if defined(__OPTIMIZE__) && !defined(TROUPE_SANITIZED) && !defined(NDEBUG)

@@ -1,5 +1,6 @@
 // Tests of encoding and decoding the body of a link_frame: every kind of peer message, and invalid bytes.
 
+#include "base/compiled_variant_definitions.hpp"
 #include "messages/peer_protocol.hpp"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,7 @@
 # Whole clusters of real actors, deterministic: docs/internals/testing.md.
 file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
 list(REMOVE_ITEM sources main.cpp)
+troupe_unit(options options) # Only this one has a path in it, so another checkout finds the rest in the compiler cache.
 troupe_library(simulation SOURCES ${sources} ../long/nemesis/caf_transactions.cpp PRECOMPILED caf
   LINKS troupe::node_data troupe::checkers tomlplusplus::tomlplusplus)
 target_compile_definitions(troupe_simulation PRIVATE TROUPE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}")

@@ -126,11 +126,15 @@ TEST_P(only_learners, a_learner_with_full_memory_stops_writes_but_a_replica_does
 }
 
 TEST_P(only_learners, an_absent_learner_delays_an_upgrade_but_a_replica_does_not) {
-  disk_space disk{ctx, snapshots};
-  ctx.facts.applied = ctx.core->last_index();
-  ctx.facts.level = feature_level_floor;
-  level_upgrade{ctx, disk}.advance();
-  EXPECT_EQ(ctx.core->last_index() == ctx.facts.applied, is_learner);
+  auto options = ctx.options;
+  options.build.known_level = feature_level_floor + 1;
+  raft_context later{options, group.at("n1").out, {}};
+  later.core.emplace(std::move(*ctx.core));
+  later.facts.applied = later.core->last_index();
+  later.facts.level = feature_level_floor;
+  disk_space disk{later, snapshots};
+  level_upgrade{later, disk}.advance();
+  EXPECT_EQ(later.core->last_index() == later.facts.applied, is_learner);
 }
 
 TEST_P(only_learners, a_log_larger_than_the_data_is_kept_for_a_learner_but_not_for_a_replica) {

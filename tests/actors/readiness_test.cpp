@@ -30,9 +30,13 @@ TEST_F(readiness_test, a_new_cluster_is_ready_only_after_its_feature_level_was_r
 }
 
 TEST_F(readiness_test, an_upgrade_takes_no_node_out_of_service) {
+  auto options = ctx.options;
+  options.build.known_level = feature_level_floor + 1;
+  raft_context later{options, group.at("n2").out, {}};
   group.elect("n1");
-  ctx.facts.level = feature_level_newest - 1;
-  EXPECT_TRUE(is_ready());
+  later.core.emplace(std::move(*ctx.core));
+  later.facts.level = feature_level_floor;
+  EXPECT_EQ(why_not(later, probe), "");
 }
 
 TEST_F(readiness_test, with_a_held_level_only_members_are_served_before_the_first_administrator) {

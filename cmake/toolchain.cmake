@@ -24,6 +24,9 @@ if(TROUPE_MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# The loader looks for each symbol in one library after the other, so unused ones slow down every start.
+add_link_options(LINKER:--as-needed)
+
 # Without these, libstdc++ waits until a time of day, so setting the clock back prolongs every timed wait. A GCC that
 # was built for an old C library, as conda-forge's is, leaves them undefined. Every supported glibc has the functions.
 add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1 _GLIBCXX_USE_PTHREAD_MUTEX_CLOCKLOCK=1

@@ -4,9 +4,11 @@ import os
 import subprocess
 import sys
 
+import pytest
 from support.programs import CHECKOUT, MODEL_DIR
 
 
+@pytest.mark.extended
 def test_the_best_passage_answers_the_question(make_cluster):
     cluster = make_cluster(size=1, settings={"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}).start()
     cluster.wait_feature_level(22)

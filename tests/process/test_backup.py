@@ -131,6 +131,7 @@ def test_a_backup_that_is_interrupted_leaves_nothing(make_cluster, tmp_path):
         assert not list(folder.glob("*.tmp"))
 
 
+@pytest.mark.extended
 def test_a_backup_goes_on_when_its_node_is_lost(make_cluster, tmp_path):
     cluster = make_cluster().start()
     cli = Cli(peers(cluster))

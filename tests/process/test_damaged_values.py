@@ -162,6 +162,7 @@ def test_damage_while_a_node_is_stopped_is_harmless_or_reported(make_cluster, tm
         check_start_and_recovery(node, values, kind, tmp_path, do_harm(harm, node, kind, dice))
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("seed", SEEDS)
 def test_damage_while_a_node_is_running_is_harmless_or_reported(make_cluster, tmp_path, seed):
     """The nodes run at the same time, because each checks its files only every five seconds."""

@@ -104,6 +104,7 @@ def test_a_rebuilt_cluster_gives_leases_their_full_length_and_old_watchers_410(m
     assert time.monotonic() - began >= 6
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("query", ["key=k{}", "prefix=k&filter=owner%3D{}"])
 def test_an_idle_watcher_takes_at_most_10_kb(make_cluster, query):
     count = 3_000

@@ -192,6 +192,7 @@ def comparison(folder, troupe):
         yield Comparison(stack.enter_context(Etcd(folder)), troupe, stack)
 
 
+@pytest.mark.extended
 def test_answers_and_events_are_those_of_etcd(tmp_path, make_cluster):
     cluster = make_cluster(etcd=True).start()
     with comparison(tmp_path / "etcd", cluster.follower()) as both:

@@ -105,6 +105,7 @@ def close(ctl):
     ctl("auth", "enable")
 
 
+@pytest.mark.extended
 def test_etcdctl_user_role_and_auth_commands_answer_as_with_etcd(tmp_path):
     with started(tmp_path, settings=ALLOW_DISABLE) as cluster, Etcd(tmp_path / "etcd", "--bcrypt-cost=4") as etcd:
         for number, line in enumerate(SCRIPT.strip().splitlines()):

@@ -130,6 +130,7 @@ def test_a_leader_whose_disk_hangs_hands_over(make_cluster, tmp_path):
     hanging.kill()
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("large_machine", [False, True])
 def test_random_kills_under_write_load(make_cluster, large_machine):
     cluster = make_cluster(settings=SMALL, environment=many_cores() if large_machine else None).start()

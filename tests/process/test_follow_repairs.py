@@ -117,6 +117,7 @@ def test_a_collection_from_an_older_backup_is_repaired(copied):
     copied.assert_equal("products")
 
 
+@pytest.mark.extended
 def test_a_database_from_an_older_copy_of_its_files_takes_the_records_back(copied):
     postgres = copied.postgres
     postgres.stop()

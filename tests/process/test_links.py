@@ -66,8 +66,10 @@ def test_setting_the_clock_back_prolongs_no_wait(tmp_path):
     environment = {**names, **clock, "LD_PRELOAD": f"{names['LD_PRELOAD']} {clock['LD_PRELOAD']}"}
     folder = certificates(tmp_path / "certificates", "n1", "n2")
     with Cluster(tmp_path / "cluster", size=2, settings={"tls": tls(folder)}, environment=environment) as cluster:
-        n1, n2 = cluster.nodes
         text = cluster.config_path.read_text()
-        cluster.config_path.write_text(text.replace(f"127.0.0.1:{n2.peer_port}", f"n2.test:{n2.peer_port}"))
+        for node in cluster.nodes:
+            text = text.replace(f"127.0.0.1:{node.peer_port}", f"{node.id}.test:{node.peer_port}")
+        cluster.config_path.write_text(text)
+        n1 = cluster.nodes[0]
         says(n1.start(), "the name servers do not answer for n2.test")
         assert n1.terminate() == 0

@@ -3,6 +3,7 @@
 import shutil
 import subprocess
 
+import pytest
 from support.cluster import Cluster, Node, program
 from support.deadline import wait_until
 from support.ports import free_port
@@ -88,6 +89,7 @@ def ends_removed(node, timeout=20):
     assert "was removed from cluster" in node.process.log()
 
 
+@pytest.mark.extended
 def test_grown_from_one_to_five_and_shrunk_to_three_under_load(tmp_path):
     with growing(tmp_path) as cluster:
         cluster.start()

@@ -7,6 +7,7 @@ import shutil
 import struct
 import subprocess
 
+import pytest
 from support.cli import OK, Cli, peers
 from support.cluster import CHECKOUT
 from support.deadline import wait_until
@@ -87,6 +88,7 @@ def assert_purged(cluster):
         assert files_with_traces(node) == set()
 
 
+@pytest.mark.extended
 def test_replacing_each_node_purges_a_cluster(make_cluster):
     cluster = after_step_one(make_cluster(settings=SETTINGS))
     _, snapshot, replace = steps()

@@ -54,7 +54,14 @@ def assert_same_answers(release, opening, ask):
     assert not found, f"differences from {release / opening}.jsonl:\n" + "\n".join(found)
 
 
-@pytest.mark.parametrize("release, opening", ONE_NODE, ids=[f"{name_of(one)}-{how}" for one, how in ONE_NODE])
+def case_of(recording, opening):
+    """Without --all, the data directories of every release are opened, and the backups of the last one."""
+    is_quick = opening == "data-directory" or recording.is_relative_to(RELEASES / next(iter(releases())))
+    return pytest.param(recording, opening, id=f"{name_of(recording)}-{opening}",
+                        marks=[] if is_quick else pytest.mark.extended)
+
+
+@pytest.mark.parametrize("release, opening", [case_of(*one) for one in ONE_NODE])
 def test_the_answers_are_those_of_the_release(release, opening, tmp_path):
     with opened(release, opening, tmp_path) as ask:
         assert_same_answers(release, opening, ask)
@@ -146,10 +153,9 @@ def test_the_changelog_lists_each_corrected_answer(words):
     assert words in (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8")
 
 
-@pytest.mark.parametrize("words", sorted(set(CORRECTED.values())))
-def test_each_test_that_the_check_of_compatibility_leaves_out_has_its_step_before_the_upgrade(words):
+def test_each_test_that_the_check_of_compatibility_leaves_out_has_its_step_before_the_upgrade():
     newest = (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8").split("\n### Before you upgrade\n")[1]
-    assert words in newest.split("\n### ")[0]
+    assert [words for words in CORRECTED.values() if words not in newest.split("\n### ")[0]] == []
 
 
 def test_control_changed_data_is_found(tmp_path):

@@ -192,6 +192,7 @@ class Writer(threading.Thread):
             return
 
 
+@pytest.mark.extended
 def test_put_then_search_on_another_node_while_leaders_are_killed(make_cluster):
     cluster = make_cluster().start()
     writers = [Writer(cluster, name, 250) for name in ("a", "b", "c", "d")]

@@ -4,6 +4,7 @@ import json
 import subprocess
 from urllib.parse import urlencode
 
+import pytest
 from support.deadline import wait_until
 from support.programs import MODEL_DIR, program
 
@@ -52,6 +53,7 @@ def restart_with(node, old, new):
     node.start().wait_ready()
 
 
+@pytest.mark.extended
 def test_a_change_of_model_embeds_the_values_again_and_the_status_shows_the_progress(make_cluster, tmp_path):
     other = copy_of_minilm(tmp_path / "other", sentence_bert_config='{"max_seq_length": 128}')
     (node,) = make_cluster(size=1, settings=settings(model_dir=other)).start().nodes

@@ -117,11 +117,13 @@ def compare(clusters, read, condition, seed, condition_on_shared=None):
     return found
 
 
-@pytest.mark.parametrize("claims", CLAIMS)
+@pytest.mark.parametrize("claims", [
+    pytest.param(name, marks=[] if name == "both" else pytest.mark.extended) for name in CLAIMS])
 def test_a_token_gets_the_answers_of_a_node_that_has_only_its_values(clusters, claims):
     compare(clusters, *CLAIMS[claims], SEED).assert_no_difference()
 
 
+@pytest.mark.extended
 def test_control_each_kind_of_question_notices_a_token_without_its_filter(clusters):
     found = compare(clusters, *CLAIMS["only a filter"], seed=1, condition_on_shared="*")
     assert found.kinds - found.differences.keys() == set()

@@ -113,6 +113,7 @@ def status_of_answer(connection):
         return answer.status
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("work", ["replay", "ranges", "transactions", "writing transactions", "etcd"])
 def test_more_data_than_memory_is_read_within_the_limit(make_cluster, work):
     settings = {"storage": {"values": "disk"}, "limits": {"memory_limit_bytes": "160MiB"}}

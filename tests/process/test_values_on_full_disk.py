@@ -85,6 +85,7 @@ def test_nothing_is_lost_wherever_the_volume_fills(node, seed):
         check(node, possible)
 
 
+@pytest.mark.extended
 def test_deleting_frees_a_volume_that_has_no_room_to_rewrite_an_extent(node, tmp_path):
     dice = random.Random(1)
     for number in range(400):

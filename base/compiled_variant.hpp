@@ -29,10 +29,11 @@ template <class... Ts>
 using compiled_variant = compiled<std::variant<Ts...>>;
 
 } // namespace troupe
-
+// NOLINTBEGIN(bugprone-std-namespace-modification): these traits may be specialised for a type of ours.
 template <class Variant>
 struct std::variant_size<troupe::compiled<Variant>> : std::variant_size<Variant> {};
 
 template <std::size_t Index, class Variant>
 struct std::variant_alternative<Index, troupe::compiled<Variant>> : std::variant_alternative<Index, Variant> {
 };
+// NOLINTEND(bugprone-std-namespace-modification)

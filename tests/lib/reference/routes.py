@@ -8,7 +8,7 @@ from support.programs import CHECKOUT
 from .regions import Table, escaped
 
 # The tags of /openapi.json whose routes stand in the table of another.
-MERGED_TAGS = {"keys in the query": "keys", "transactions": "keys"}
+MERGED_TAGS = {"first steps": "keys", "keys in the query": "keys", "transactions": "keys"}
 
 
 def in_source():

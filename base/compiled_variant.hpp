@@ -29,6 +29,7 @@ template <class... Ts>
 using compiled_variant = compiled<std::variant<Ts...>>;
 
 } // namespace troupe
+
 // NOLINTBEGIN(bugprone-std-namespace-modification): a program may specialise these for its own types.
 template <class Variant>
 struct std::variant_size<troupe::compiled<Variant>> : std::variant_size<Variant> {};

@@ -64,10 +64,15 @@ function(troupe_take_hot from to)
   return(PROPAGATE ${from} ${to})
 endfunction()
 
+# These passes of g++ take a sixth of the time of -O1, and do little for code without hot loops.
+set(costly_passes dse forward-propagate ipa-modref move-loop-invariants thread-jumps tree-bit-ccp tree-ch
+  tree-dominator-opts tree-dse tree-loop-optimize tree-pta)
+list(TRANSFORM costly_passes PREPEND -fno- OUTPUT_VARIABLE without_costly_passes)
+
 # troupe_optimise_less(<target>): for a target without hot sources. Call it before troupe_precompile.
 function(troupe_optimise_less target)
   if(TROUPE_QUICK_BUILD)
-    target_compile_options(${target} PRIVATE -O1)
+    target_compile_options(${target} PRIVATE -O1 "$<$<CXX_COMPILER_ID:GNU>:${without_costly_passes}>")
     set_target_properties(${target} PROPERTIES TROUPE_LESS_OPTIMISED ON)
   endif()
 endfunction()

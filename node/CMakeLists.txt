@@ -11,7 +11,7 @@ troupe_library(node SOURCES ${server_sources} PRECOMPILED caf
   LINKS troupe::node_data troupe::command_line troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::serving troupe::middleman spdlog::spdlog prometheus-cpp::core)
 target_compile_definitions(troupe_node PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
 
-troupe_program(trouped SOURCES main.cpp PRECOMPILED values)
+troupe_program(trouped SOURCES main.cpp PRECOMPILED caf)
 troupe_link_hot_first(trouped)
 target_link_libraries(trouped PRIVATE troupe::node troupe::command_line)
 # Most messages are allocated on one thread and freed on another, which jemalloc does with less processor time than
@@ -22,6 +22,6 @@ endif()
 target_compile_definitions(trouped PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
 
 # What `troupe recover` runs: it reads data folders, which the command line itself may not know.
-troupe_program(troupe-recover SOURCES ${recover_sources} PRECOMPILED values
+troupe_program(troupe-recover SOURCES ${recover_sources} PRECOMPILED caf
   LINKS troupe::config troupe::middleman troupe::node_data troupe::command_line)
 target_compile_definitions(troupe-recover PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

@@ -2,9 +2,9 @@
 
 #include "base/assert.hpp"
 #include "command/vectors.hpp"
+#include "storage/state/btree_set.hpp"
 #include "storage/state/key_space_key.hpp"
 #include "storage/state/range_scan.hpp"
-#include "storage/state/btree_set.hpp"
 
 #include <algorithm>
 

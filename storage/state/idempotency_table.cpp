@@ -4,8 +4,8 @@
 #include "base/fnv1a.hpp"
 #include "command/codec.hpp"
 #include "command/limits.hpp"
-#include "storage/state/state_machine_memory.hpp"
 #include "storage/state/btree_set.hpp"
+#include "storage/state/state_machine_memory.hpp"
 
 #include <algorithm>
 

@@ -7,9 +7,9 @@
 // adds up the partitions inside the range, and walks the two at its edges. Overwriting a key costs nothing
 // here. Not part of the replicated state. Not thread-safe.
 
+#include "storage/state/btree_set.hpp"
 #include "storage/state/existence_log.hpp"
 #include "storage/state/key_space_key.hpp"
-#include "storage/state/btree_set.hpp"
 
 #include <cstdint>
 #include <string_view>

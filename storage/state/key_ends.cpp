@@ -1,9 +1,8 @@
 #include "storage/state/key_ends.hpp"
 
 #include "base/assert.hpp"
-#include "storage/state/key_space_key.hpp"
 #include "storage/state/btree_set.hpp"
-
+#include "storage/state/key_space_key.hpp"
 
 namespace troupe::storage {
 

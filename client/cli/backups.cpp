@@ -8,6 +8,7 @@
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
 #include "client/cli/table.hpp"
+#include "formats/import/fields.hpp"
 #include "formats/json/writer.hpp"
 #include "program/backup_options.hpp"
 #include "program/spilled_values.hpp"
@@ -18,9 +19,7 @@ namespace troupe::client {
 
 namespace {
 
-std::string counted(std::uint64_t count, const char* what) {
-  return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
-}
+using importer::counted;
 
 std::string spans_text(const backup::cluster_archive& archive) {
   std::string out = "cluster " + archive.objects.front().cluster.to_string() + "\n";

@@ -3,6 +3,7 @@
 #include "base/utc_text.hpp"
 #include "command/health.hpp"
 #include "command/memory_text.hpp"
+#include "formats/import/fields.hpp"
 
 #include <algorithm>
 #include <array>
@@ -121,7 +122,7 @@ std::string status_table(const cluster_status& s) {
   out += "leader    " + (s.leader ? s.leader.name : std::string{"none known"}) + ", term " +
          std::to_string(s.term.value) + "\n";
   out += "revision  " + std::to_string(s.revision.value) + " (readable from " +
-         std::to_string(s.compacted.value) + "), " + std::to_string(s.keys) + " keys\n";
+         std::to_string(s.compacted.value) + "), " + importer::counted(s.keys, "key") + "\n";
   out += "log       " + std::to_string(s.first.value) + ".." + std::to_string(s.last.value) + ", committed " +
          std::to_string(s.commit.value) + ", applied " + std::to_string(s.applied.value) + ", snapshot at " +
          std::to_string(s.snapshot.value) + ", " + size_of(s.log_bytes) + "\n";
@@ -136,7 +137,9 @@ std::string status_table(const cluster_status& s) {
              size_of(v->cache_bytes) + " of " + size_of(v->cache_limit_bytes) + ", " +
              std::to_string(v->hits) + " hits, " + std::to_string(v->misses) + " misses\n";
   if (s.disk_full) out += "disk      FULL: only deletes are taken\n";
-  if (well.index_lag > 0) out += "search    " + std::to_string(well.index_lag) + " revisions behind here\n";
+  if (well.index_lag > 0)
+    out += "search    indexing " + importer::counted(well.index_lag, "revision") +
+           ", which a search waits for\n";
   if (!s.search.model.empty()) out += "model     " + s.search.model + embedding_progress(s) + "\n";
   if (s.search.model.empty() && s.search.pending > 0)
     out += "embedding " + std::to_string(s.search.pending) +

@@ -108,8 +108,9 @@ void go_up(peer_link_pointer self, const link_hello& theirs, caf::strong_actor_p
   s.up->silent = new_patience(s);
   s.up->acknowledged_ms = s.now_ms;
   s.backoff_ms = 0;
-  spdlog::info("link: up peer={} node={} connection={} incarnation={:016x}", s.options.peer_address,
-               s.options.peer_name, theirs.connection, theirs.incarnation);
+  spdlog::info("link: up peer={}{}{} connection={} incarnation={:016x}", s.options.peer_address,
+               s.options.peer_name.empty() ? "" : " node=", s.options.peer_name, theirs.connection,
+               theirs.incarnation);
   self->send(s.peer_identity,
              link_state{s.options.peer_address, true, s.up->serial, incarnation_t{theirs.incarnation}});
 }

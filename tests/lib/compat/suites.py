@@ -73,7 +73,10 @@ SUITES = (
 )
 
 # Tests of the release that a deliberate break makes fail: (suite, test) -> words of the break's entry in CHANGELOG.md.
-CORRECTED = {}
+CORRECTED = {
+    ("python-unit", "test_langchain_filters.py::test_the_strings_of_a_list_are_sent_as_they_are_spelt"):
+        "The Python and JavaScript clients need nodes of 0.7.0 or later",
+}
 
 
 @dataclasses.dataclass

@@ -65,7 +65,13 @@ function(troupe_test_program name sources links headers label)
   if(NOT label STREQUAL extended)
     add_dependencies(quick_tests ${name})
   endif()
-  add_test(NAME ${name} COMMAND ${name})
+  troupe_add_test(${name} "${label}" ${name})
+endfunction()
+
+# troupe_add_test(<name> <label> <command>...): registers a command in CTest. The timeout only ends a test that hangs.
+# tests/run gives most of these tests the lowest priority, so they can take many times as long as they do alone.
+function(troupe_add_test name label)
+  add_test(NAME ${name} COMMAND ${ARGN})
   set_tests_properties(${name} PROPERTIES TIMEOUT 1800 LABELS "${label}" ENVIRONMENT "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR}")
 endfunction()
 

@@ -6,6 +6,5 @@ target_link_libraries(print_settings PRIVATE troupe::config troupe_warnings)
 troupe_test_tool(print_settings)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_test(NAME make_certificates COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/make_certificates_test.py
-                                        ${PROJECT_SOURCE_DIR}/deploy/make-certificates)
-set_tests_properties(make_certificates PROPERTIES TIMEOUT 120 LABELS extended)
+troupe_add_test(make_certificates extended ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/make_certificates_test.py
+  ${PROJECT_SOURCE_DIR}/deploy/make-certificates)

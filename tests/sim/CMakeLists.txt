@@ -13,10 +13,8 @@ endfunction()
 
 simulation_program(cluster_simulation main.cpp)
 # The budget is suite.hpp's.
-add_test(NAME cluster_simulation COMMAND cluster_simulation --budget)
-set_tests_properties(cluster_simulation PROPERTIES TIMEOUT 900 LABELS extended)
-add_test(NAME cluster_simulation_is_deterministic COMMAND cluster_simulation --seeds 8 --twice)
-set_tests_properties(cluster_simulation_is_deterministic PROPERTIES TIMEOUT 300 LABELS extended)
+troupe_add_test(cluster_simulation extended cluster_simulation --budget)
+troupe_add_test(cluster_simulation_is_deterministic extended cluster_simulation --seeds 8 --twice)
 
 # The sources that know of deliberate bugs are compiled once more, with the bugs. Their functions replace those of the
 # libraries in this one program, because the linker keeps the first definition.

@@ -18,5 +18,5 @@ target_compile_definitions(instructions_of PRIVATE "TROUPE_BUILT_WITH=\"${built_
 troupe_link_hot_first(instructions_of)
 target_link_libraries(instructions_of PRIVATE troupe::raft troupe::search troupe::storage troupe::serving troupe_warnings)
 set_target_properties(instructions_of PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-add_test(NAME instructions COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/instructions --build ${PROJECT_BINARY_DIR})
-set_tests_properties(instructions PROPERTIES TIMEOUT 300 LABELS extended SKIP_RETURN_CODE 77)
+troupe_add_test(instructions extended ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/instructions --build ${PROJECT_BINARY_DIR})
+set_tests_properties(instructions PROPERTIES SKIP_RETURN_CODE 77)

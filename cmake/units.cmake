@@ -2,7 +2,7 @@
 #
 # A merged translation unit pays once for the headers of CAF, Boost and the standard library, but keeps one core busy.
 # So a release build divides the large libraries into units that take less than a minute. With TROUPE_QUICK_BUILD only
-# the hot units get -O2. All others get -O1, which compiles in half the time and runs a few percent slower.
+# the hot units get -O2. All others get -O1, which compiles in half the time and runs up to a fifth slower.
 
 set(TROUPE_UNIT_FILES 0 CACHE STRING "Sources of one directory in a translation unit of a unity build; 0: whole targets")
 
@@ -64,7 +64,7 @@ function(troupe_take_hot from to)
   return(PROPAGATE ${from} ${to})
 endfunction()
 
-# These passes of g++ take a sixth of the time of -O1, and do little for code without hot loops.
+# These passes of g++ take a sixth of the time of -O1, and gain little outside the hot units.
 set(costly_passes dse forward-propagate ipa-modref move-loop-invariants thread-jumps tree-bit-ccp tree-ch
   tree-dominator-opts tree-dse tree-loop-optimize tree-pta)
 list(TRANSFORM costly_passes PREPEND -fno- OUTPUT_VARIABLE without_costly_passes)

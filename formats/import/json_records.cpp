@@ -90,12 +90,17 @@ result<void> json_records::copy_object() {
     if (!more) return more.error();
     if (*more == '\0') break;
     std::size_t used = 0;
+    std::size_t after_space = 0;
     while (used < chunk_.size() && !ended) {
       const char c = chunk_[used++];
-      if (nesting.in_string || !is_json_space(c)) compact_ += c;
+      if (!nesting.in_string && is_json_space(c)) {
+        compact_.append(chunk_.data() + after_space, used - 1 - after_space);
+        after_space = used;
+      }
       nesting.pass(c);
       ended = nesting.depth == 0 || nesting.depth > depth_max_ + 1 || (nesting.in_string && c == '\n');
     }
+    compact_ += chunk_.substr(after_space, used - after_space);
     text_ += chunk_.substr(0, used);
     skip(used);
     if (text_.size() <= bytes_max_) continue;

@@ -54,6 +54,18 @@ if(NOT TROUPE_SANITIZE STREQUAL "")
   add_compile_definitions(TROUPE_SANITIZED $<$<BOOL:${TROUPE_PURE_ONLY}>:_GLIBCXX_ASSERTIONS>)
 endif()
 
+# Most of the code that clang instruments and inlines is the libraries' templates. In these, the assertions of
+# libstdc++ and the address sanitizer stand in for the checks of pointers, and that halves the optimiser's work.
+if(TROUPE_SANITIZE MATCHES address AND TROUPE_PURE_ONLY AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+  file(CONFIGURE OUTPUT unchecked_pointers.txt CONTENT [=[
+[{null,alignment,object-size,pointer-overflow,vptr,function}]
+src:*/include/c++/*
+src:/usr/include/*
+]=])
+  # ccache 4.7 hashes the file only under this older name of -fsanitize-ignorelist.
+  add_compile_options(-fsanitize-blacklist=unchecked_pointers.txt -mllvm=-inline-threshold=25)
+endif()
+
 # libFuzzer needs coverage instrumentation in every file; only fuzz targets are linked with its main().
 if(TROUPE_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)

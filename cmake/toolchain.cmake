@@ -56,11 +56,13 @@ endif()
 
 # Most of the code that clang instruments and inlines is the libraries' templates. In these, the assertions of
 # libstdc++ and the address sanitizer stand in for the checks of pointers, and that halves the optimiser's work.
+# Spans and their iterators keep the checks, because a span over raw bytes can be misaligned.
 if(TROUPE_SANITIZE MATCHES address AND TROUPE_PURE_ONLY AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
   file(CONFIGURE OUTPUT unchecked_pointers.txt CONTENT [=[
 [{null,alignment,object-size,pointer-overflow,vptr,function}]
 src:*/include/c++/*
 src:/usr/include/*
+src:*/include/c++/{span,bits/stl_iterator.h}=sanitize
 ]=])
   # ccache 4.7 hashes the file only under this older name of -fsanitize-ignorelist.
   add_compile_options(-fsanitize-blacklist=unchecked_pointers.txt -mllvm=-inline-threshold=25)

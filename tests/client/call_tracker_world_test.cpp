@@ -6,6 +6,7 @@
 #include "tests/storage/state_driver.hpp"
 
 #include <algorithm>
+#include <climits>
 #include <random>
 #include <set>
 

@@ -1,5 +1,4 @@
-# Counts say something about the optimised build only.
-if(TROUPE_SANITIZE OR TROUPE_PURE_ONLY OR NOT CMAKE_BUILD_TYPE STREQUAL Release)
+if(TROUPE_PURE_ONLY)
   return()
 endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
@@ -18,5 +17,11 @@ target_compile_definitions(instructions_of PRIVATE "TROUPE_BUILT_WITH=\"${built_
 troupe_link_hot_first(instructions_of)
 target_link_libraries(instructions_of PRIVATE troupe::raft troupe::search troupe::storage troupe::serving troupe_warnings)
 set_target_properties(instructions_of PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+
+# Counts say something about the optimised build only. The others only list the sources in compile_commands.json.
+if(TROUPE_SANITIZE OR NOT CMAKE_BUILD_TYPE STREQUAL Release)
+  set_target_properties(instructions_of PROPERTIES EXCLUDE_FROM_ALL ON)
+  return()
+endif()
 troupe_add_test(instructions extended ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/instructions --build ${PROJECT_BINARY_DIR})
 set_tests_properties(instructions PROPERTIES SKIP_RETURN_CODE 77)

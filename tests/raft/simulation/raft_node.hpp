@@ -2,6 +2,7 @@
 
 // One node: a consensus core, and a driver whose disk and state machine are slow.
 
+#include "base/feature_level.hpp"
 #include "raft/fsm.hpp"
 #include "raft/lease.hpp"
 #include "tests/raft/simulation/checker.hpp"

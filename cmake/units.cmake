@@ -2,7 +2,7 @@
 #
 # A merged translation unit pays once for the headers of CAF, Boost and the standard library, but keeps one core busy.
 # So a release build divides the large libraries into units that take less than a minute. With TROUPE_QUICK_BUILD only
-# the hot units get -O2. All others get -O1, which compiles in half the time and runs up to a fifth slower.
+# the hot units get -O2. All others get -O1, which compiles in half the time and runs up to a quarter slower.
 
 set(TROUPE_UNIT_FILES 0 CACHE STRING "Sources of one directory in a translation unit of a unity build; 0: whole targets")
 

@@ -120,8 +120,10 @@ def test_a_backup_is_restored_into_a_new_cluster(make_cluster, tmp_path):
     cluster = make_cluster().start()
     for number in range(50):
         cluster.write(f"key/{number}", str(number).encode())
+    cluster.wait_settled()
     node = cluster.leader()
     before = content_of(node)
+    assert len(before) == 50
     endpoint = f"127.0.0.1:{node.peer_port}"
     made = subprocess.run([program("troupe"), "--endpoints", endpoint, "snapshot"], capture_output=True, timeout=60, check=False)
     assert made.returncode == 0, made

@@ -1,6 +1,7 @@
 #include "client/call_tracker.hpp"
 
 #include "command/codec.hpp"
+#include "command/health.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -15,6 +16,8 @@ constexpr std::int64_t shortest_pause_ms = 50;
 constexpr std::int64_t refusal_pause_max_ms = 1'000;
 /// Before a node that has named no cluster is asked again.
 constexpr std::int64_t ask_cluster_again_ms = 200;
+/// Why a call has ended, if a node was reached and no better reason is known.
+constexpr const char* only_timed_out = "the request timed out";
 
 /// Whether the refusal guarantees that the request was not and will not be carried out.
 bool is_certainly_not_applied(refusal_kind kind) {
@@ -44,6 +47,7 @@ call_id call_tracker::submit(call c, std::int64_t now_ms) {
 }
 
 void call_tracker::link_up(link_id link, std::int64_t now_ms) {
+  if (last_request_ == 0) last_error_ = only_timed_out;
   link_ = link;
   answered_ms_ = now_ms;
   node_failed_ = false;
@@ -219,6 +223,11 @@ bool call_tracker::receive_own(answer& a, std::int64_t now_ms) {
     if (auto* status = std::get_if<cluster_status>(&a.body)) {
       // A node that is cut off answers watches, too, and sees no changes.
       if (calls_.has_watches() && !status->leader) node_failed_ = true;
+      // A node without a leader holds the request for a session, and a write may end before it is refused.
+      if (!status->leader && last_error_ == only_timed_out) {
+        const auto summary = assess(*status).summary;
+        last_error_ = summary.substr(summary.find(' ') + 1); // without the name of the state
+      }
       status_ = std::move(*status);
     }
   } else if (a.id == close_request_.id) {
@@ -372,7 +381,7 @@ void call_tracker::expire(std::int64_t now_ms) {
       *own = {};
     }
   while (auto* c = calls_.next_expired(now_ms))
-    give_up(*c, c->request ? "the request timed out" : last_error_);
+    give_up(*c, c->request ? only_timed_out : last_error_);
 }
 
 void call_tracker::give_up(open_call& c, const std::string& why) {

@@ -1,7 +1,6 @@
 #include "client/call_tracker.hpp"
 
 #include "command/codec.hpp"
-#include "command/health.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -16,8 +15,6 @@ constexpr std::int64_t shortest_pause_ms = 50;
 constexpr std::int64_t refusal_pause_max_ms = 1'000;
 /// Before a node that has named no cluster is asked again.
 constexpr std::int64_t ask_cluster_again_ms = 200;
-/// Why a call has ended, if a node was reached and no better reason is known.
-constexpr const char* only_timed_out = "the request timed out";
 
 /// Whether the refusal guarantees that the request was not and will not be carried out.
 bool is_certainly_not_applied(refusal_kind kind) {
@@ -47,7 +44,7 @@ call_id call_tracker::submit(call c, std::int64_t now_ms) {
 }
 
 void call_tracker::link_up(link_id link, std::int64_t now_ms) {
-  if (last_request_ == 0) last_error_ = only_timed_out;
+  if (!link_) reason_.connected();
   link_ = link;
   answered_ms_ = now_ms;
   node_failed_ = false;
@@ -59,8 +56,10 @@ void call_tracker::link_up(link_id link, std::int64_t now_ms) {
 }
 
 void call_tracker::link_down(link_id link, const std::string& why) {
-  last_error_ = why;
-  if (link == link_) link_ = 0;
+  if (link == link_) {
+    link_ = 0;
+    reason_.set(why);
+  }
   for (auto* own : {&open_request_, &status_request_, &close_request_})
     if (*own && own->link == link) *own = {};
   calls_.each([&](open_call& c) {
@@ -91,8 +90,7 @@ void call_tracker::node_is_too_old(const std::string& why) {
 
 void call_tracker::pause_if_without_cluster(const answer& to_status, std::int64_t now_ms) {
   if (!node_.awaits_cluster()) return;
-  const auto* refused = std::get_if<refusal>(&to_status.body);
-  last_error_ = refused ? refused->detail : "the node belongs to no cluster yet; troupe status says why";
+  if (const auto* refused = std::get_if<refusal>(&to_status.body)) reason_.refused(*refused);
   node_failed_ = true;
   pause(now_ms + ask_cluster_again_ms);
 }
@@ -223,11 +221,7 @@ bool call_tracker::receive_own(answer& a, std::int64_t now_ms) {
     if (auto* status = std::get_if<cluster_status>(&a.body)) {
       // A node that is cut off answers watches, too, and sees no changes.
       if (calls_.has_watches() && !status->leader) node_failed_ = true;
-      // A node without a leader holds the request for a session, and a write may end before it is refused.
-      if (!status->leader && last_error_ == only_timed_out) {
-        const auto summary = assess(*status).summary;
-        last_error_ = summary.substr(summary.find(' ') + 1); // without the name of the state
-      }
+      reason_.learn(*status);
       status_ = std::move(*status);
     }
   } else if (a.id == close_request_.id) {
@@ -241,8 +235,8 @@ bool call_tracker::receive_own(answer& a, std::int64_t now_ms) {
 void call_tracker::opened(const answer& a, std::int64_t now_ms) {
   if (auto* r = std::get_if<command_result>(&a.body)) {
     if (r->code == outcome::applied && r->session) return session_.begin(r->session, now_ms);
-    last_error_ = r->code == outcome::sessions_full ? "the cluster has the maximum number of sessions"
-                                                    : "the cluster opened no session";
+    reason_.set(r->code == outcome::sessions_full ? "the cluster has the maximum number of sessions"
+                                                  : "the cluster opened no session");
     pause(now_ms + 10 * shortest_pause_ms);
   } else if (auto* refused = std::get_if<refusal>(&a.body)) {
     if (const auto denial = denial_of(refused->kind)) {
@@ -252,7 +246,7 @@ void call_tracker::opened(const answer& a, std::int64_t now_ms) {
       }
       return;
     }
-    last_error_ = refused->detail;
+    reason_.refused(*refused);
     node_failed_ = node_failed_ || refused->kind != refusal_kind::overloaded;
     pause(now_ms + std::max<std::int64_t>(shortest_pause_ms, refused->retry_after_ms));
   }
@@ -335,7 +329,7 @@ void call_tracker::on_refusal(open_call& c, refusal& r, std::int64_t now_ms) {
   const auto or_unknown = [&](failure_kind kind) {
     return c.unresolved_attempts ? failure_kind::outcome_unknown : kind;
   };
-  last_error_ = r.detail;
+  reason_.refused(r);
   if (r.kind == refusal_kind::invalid && c.command && node_.level() != 0 &&
       level_needed(c.command->command.view()) > node_.level())
     return fail(c, or_unknown(failure_kind::conflict),
@@ -367,7 +361,7 @@ void call_tracker::on_refusal(open_call& c, refusal& r, std::int64_t now_ms) {
 }
 
 void call_tracker::retry(open_call& c, std::int64_t now_ms) {
-  if (now_ms >= c.deadline_ms) return give_up(c, last_error_);
+  if (now_ms >= c.deadline_ms) return give_up(c, reason_.text());
   calls_.send_again(c);
 }
 
@@ -377,11 +371,11 @@ void call_tracker::expire(std::int64_t now_ms) {
         own->deadline_ms + options_.grace_ms + std::min(calls_.transfer_ms(), 2 * options_.own_timeout_ms) <=
             now_ms) {
       if (own->link == link_) node_failed_ = true;
-      last_error_ = "the node does not answer";
+      reason_.set("the node does not answer");
       *own = {};
     }
   while (auto* c = calls_.next_expired(now_ms))
-    give_up(*c, c->request ? only_timed_out : last_error_);
+    give_up(*c, c->request ? only_timed_out : reason_.text());
 }
 
 void call_tracker::give_up(open_call& c, const std::string& why) {

@@ -8,6 +8,7 @@
 // write fails as `unavailable` only if every attempt was refused as certainly not applied; otherwise it fails
 // as `outcome_unknown`.
 
+#include "client/failure_reason.hpp"
 #include "client/linked_node.hpp"
 #include "client/open_calls.hpp"
 #include "client/session_log.hpp"
@@ -31,9 +32,9 @@ public:
   /// The link is closed. `why` is a message for users.
   void link_down(link_id link, const std::string& why);
   /// Sets the message for calls that end because there was no link.
-  void set_last_error(std::string why) { last_error_ = std::move(why); }
+  void set_last_error(std::string why) { reason_.set(std::move(why)); }
   /// The last error, used as the message for calls that end without an answer.
-  const std::string& last_error() const { return last_error_; }
+  const std::string& last_error() const { return reason_.text(); }
   /// The level at which requests are encoded: the node's, or the oldest one until it has answered.
   feature_level level() const { return std::max(node_.level(), client_level_oldest); }
   link_id link() const { return link_; }
@@ -127,7 +128,7 @@ private:
   bool closing_ = false; ///< the session still has to be closed
   bool node_failed_ = false;
   std::optional<cluster_status> status_;
-  std::string last_error_ = "no node has been reached yet";
+  failure_reason reason_;
   std::vector<finished_call> finished_;
   std::uint64_t last_call_ = 0;
   std::uint64_t last_request_ = 0;

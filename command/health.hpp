@@ -64,6 +64,8 @@ struct health {
 };
 
 health assess(const cluster_status& status);
+/// Precondition: the status names no leader.
+std::string why_no_leader(const cluster_status& status);
 /// As assess(), but a follower that has the leader's report judges the members by it.
 health assess_with_leader(const cluster_status& status);
 

@@ -5,7 +5,7 @@ import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
 import { AccessPage } from "./access/page";
 import { SignIn } from "./access/sign_in";
 import { ClusterPage } from "./cluster/page";
-import { badgeOf, waitsToBeAdded } from "./cluster/verdict";
+import { badgeOf, verdictOf } from "./cluster/verdict";
 import { FileDrop } from "./import/drop";
 import { ImportPage } from "./import/page";
 import { LeasesPage } from "./keys/leases";
@@ -99,9 +99,9 @@ function Outage({ page }: { page: PageName }) {
   const status = useSession((now) => now.status);
   const quorumLost = useLasting(reach === "no-quorum", QUORUM_LOST_MS);
   if (quorumLost && page !== "cluster") {
-    if (status && waitsToBeAdded(status)) {
+    if (status && !status.cluster_id) {
       return (
-        <Notice tone="bad" title="This node is not a member of a cluster yet, and has no keys.">
+        <Notice tone="bad" title={verdictOf(status).sentence}>
           <p>
             <a href={link("cluster")}>See what to do</a>
           </p>

@@ -10,6 +10,27 @@ const shortErrors = ({ React }) => ({
   },
 });
 
+// Swagger UI indents JSON by way of JavaScript's numbers, which would show 12345678901234567890 with other digits.
+const keepingDigits = (_, value, { source }) => (typeof value === "number" ? JSON.rawJSON(source) : value);
+function indented(json) {
+  try {
+    return JSON.stringify(JSON.parse(json, keepingDigits), null, 2);
+  } catch {
+    return json; // It is no JSON, or the browser lacks rawJSON.
+  }
+}
+const exactNumbers = ({ React }) => ({
+  wrapComponents: {
+    responseBody: (Body) => (props) => {
+      const { content, contentType, getComponent } = props;
+      if (typeof content !== "string" || !/json/i.test(contentType)) return React.createElement(Body, props);
+      const options = { language: "json", downloadable: true, fileName: "response.json", canCopy: true };
+      const code = React.createElement(getComponent("HighlightCode", true), options, indented(content));
+      return React.createElement("div", null, React.createElement("h5", null, "Response body"), code);
+    },
+  },
+});
+
 // A proxy may serve the node below a path.
 const root = new URL(".", document.baseURI).href.slice(0, -1);
 
@@ -23,7 +44,7 @@ SwaggerUIBundle({
     request.loadSpec ? request : Object.assign(request, { url: root + request.url.slice(location.origin.length) }),
   dom_id: "#swagger-ui",
   presets: [SwaggerUIBundle.presets.apis],
-  plugins: [shortErrors],
+  plugins: [shortErrors, exactNumbers],
   operationsSorter: (one, other) => placeOf(one) - placeOf(other),
   layout: "BaseLayout",
   displayRequestDuration: true,

@@ -71,6 +71,16 @@ def test_an_empty_cluster_says_how_to_import(play):
     play("emptyCluster")
 
 
+@pytest.mark.extended
+def test_a_new_cluster_says_which_node_it_waits_for(play, make_cluster):
+    forming = make_cluster()
+    for node in forming.nodes[:2]:
+        node.start()
+    wait_until(lambda: (forming.nodes[0].status() or {}).get("health", {}).get("problems") == ["n3 is missing"], 60,
+               "the first two nodes have met")
+    play("newClusterWaits", on=forming)
+
+
 @pytest.mark.parametrize("scenario", [
     pytest.param(name, marks=[] if name == "newcomer" else pytest.mark.extended) for name in SCENARIOS])
 def test_the_console_passes_a_scenario_on_the_sample_data(play, data, scenario):

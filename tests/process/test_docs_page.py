@@ -47,6 +47,14 @@ def test_set_get_bulk_and_delete_come_first_and_work_in_that_order_on_an_empty_n
     assert answers[1]["body"] == "hello" and json.loads(answers[3]["body"])["deleted"] is True
 
 
+@pytest.mark.extended
+def test_numbers_are_shown_with_the_digits_that_were_stored(make_cluster):
+    node = make_cluster(size=1).start().nodes[0]
+    node.request("PUT", "/v1/kv/greeting", b"[12345678901234567890,1.10]", {"Content-Type": "application/json"})
+    body = press_execute(node.http_port, ("getKey", {}))[0]["body"]
+    assert body == "[\n  12345678901234567890,\n  1.10\n]"
+
+
 # Before the other test, whose examples delete keys.
 @pytest.mark.extended
 def test_what_a_newcomer_types(node):

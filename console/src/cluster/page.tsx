@@ -59,7 +59,8 @@ function cellsOf(status: Status, { id, http_address, role, version, usage, read_
   const own = id === status.node_id;
   const judged = healthOf(status).members.find((one) => one.id === id);
   // Without a leader only this node's own connections tell something.
-  const state = judged && judged.state !== "unknown" ? judged.state : own || version ? "up" : "unreachable";
+  const reached = own || version !== null || role === "forming"; // a missing founder is judged unreachable
+  const state = judged && judged.state !== "unknown" ? judged.state : reached ? "up" : "unreachable";
   const disk = usage?.disk_size_bytes;
   return [
     <>
@@ -68,7 +69,7 @@ function cellsOf(status: Status, { id, http_address, role, version, usage, read_
     </>,
     role === "leader" ? <Badge tone="info">leader</Badge> : read_replica ? "read replica" : role,
     <Badge tone={TONES[state]}>{state}</Badge>,
-    judged?.state === "unknown" ? "–" : `${number(judged?.lag ?? 0)} entries`,
+    judged?.state === "unknown" || !status.leader ? "–" : `${number(judged?.lag ?? 0)} entries`,
     disk ? <Meter used={disk - usage.disk_free_bytes} of={disk} text={`${size(usage.disk_free_bytes)} free`} /> : "–",
     usage ? size(usage.log_bytes) : "–",
     usage?.resident_bytes ? <Resident usage={usage} /> : "–",

@@ -18,11 +18,15 @@ const MEMORY_WARNING = 0.8;
 
 export const healthOf = (status: Status): Health => status.leader_health ?? status.health;
 
-const listed = (names: string[]) => new Intl.ListFormat("en-GB").format(names);
-const start = (names: string[], more = "") =>
-  names.map((name) => `trouped --config cluster.toml --node ${shellWord(name)}${more}`).join("\n");
+// An id may be a number, which by itself reads like a count.
+const listed = (names: string[], word = "node") =>
+  `${word}${names.length > 1 ? "s" : ""} ${new Intl.ListFormat("en-GB").format(names)}`;
+const replacement = (name: string) => ({
+  advice: "Give the node an empty data directory, start it with --join, and replace the member:",
+  command: `troupe member replace ${shellWord(name)}`,
+});
 
-export const waitsToBeAdded = (status: Status): boolean => !status.cluster_id && status.members.length === 0;
+const waitsToBeAdded = (status: Status): boolean => !status.cluster_id && status.members.length === 0;
 
 const hasSuccessor = (status: Status, member: string) => status.waiting.some(({ id }) => id === member);
 
@@ -31,7 +35,7 @@ function withoutQuorum(status: Status): Verdict {
     return {
       tone: "bad",
       word: "no leader",
-      sentence: `${status.node_id} is not a member of a cluster yet.`,
+      sentence: `Node ${status.node_id} is not a member of a cluster yet.`,
       advice: "Ask a member whether it waits to be added, or to replace a member:",
       command: "troupe member list",
     };
@@ -46,19 +50,22 @@ function withoutQuorum(status: Status): Verdict {
       command: "troupe status",
     };
   }
+  if (!status.cluster_id) {
+    return {
+      tone: "bad",
+      word: "no leader",
+      sentence: status.health.summary.replace(/^UNAVAILABLE: the/, "The") + ".",
+      advice: "A new cluster forms when all of its nodes have started, and can reach each other.",
+    };
+  }
   const absent = status.members.filter(({ id, usage }) => id !== status.node_id && !usage).map(({ id }) => id);
-  const names = absent.length > 0 ? `${status.node_id} cannot reach ${listed(absent)}` : "no leader is elected";
+  const why = absent.length > 0 ? `node ${status.node_id} cannot reach ${listed(absent)}` : "no leader is elected";
   return {
     tone: "bad",
     word: "no leader",
-    sentence: status.cluster_id
-      ? `The cluster has no quorum and refuses writes: ${names}.`
-      : status.health.summary.replace(/^UNAVAILABLE: the/, "The") + ".",
+    sentence: `The cluster has no quorum and refuses writes: ${why}.`,
     ...(absent.length > 0
-      ? {
-          advice: "Start the missing nodes, or repair the network. If their disks are lost, see troupe recover.",
-          command: start(absent),
-        }
+      ? { advice: "Start the missing nodes, or repair the network. If their disks are lost, see troupe recover." }
       : { advice: "If this lasts, compare what the nodes see:", command: "troupe status" }),
   };
 }
@@ -68,7 +75,8 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
   const matters = (name: string) => !status.members.some(({ id, read_replica }) => id === name && read_replica);
   const inState = (...states: string[]) =>
     health.members.filter(({ id, state }) => matters(id) && states.includes(state)).map(({ id }) => id);
-  const verb = (names: string[], one: string, many: string) => `${listed(names)} ${names.length > 1 ? many : one}`;
+  const verb = (names: string[], one: string, many: string) =>
+    `${listed(names, "Node")} ${names.length > 1 ? many : one}`;
   const [lost, absent, full, behind] = [
     inState("log lost"),
     inState("unreachable"),
@@ -93,9 +101,8 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
   const odd = status.members.find(({ replica }) => replica === "quarantined")?.id;
   if (odd !== undefined) {
     return {
-      sentence: `The data of ${odd} differs from that of the majority, so it has stopped serving.`,
-      advice: "Give the node an empty data directory, and replace the member:",
-      command: `${start([odd], " --join")}\ntroupe member replace ${shellWord(odd)}`,
+      sentence: `The data of node ${odd} differs from that of the majority, so it has stopped serving.`,
+      ...replacement(odd),
     };
   }
   const differing = status.members.filter(({ replica }) => replica).map(({ id }) => id);
@@ -112,16 +119,12 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
   }
   if (alarm) return { sentence: "The memory quota is used up, so only deletes are accepted.", ...shrink };
   if (lost[0] !== undefined) {
-    return {
-      sentence: `The disk of ${lost[0]} has lost acknowledged writes.`,
-      advice: "Give the node an empty data directory, and replace the member:",
-      command: `${start([lost[0]], " --join")}\ntroupe member replace ${shellWord(lost[0])}`,
-    };
+    return { sentence: `The disk of node ${lost[0]} has lost acknowledged writes.`, ...replacement(lost[0]) };
   }
   const emptied = absent.find((name) => hasSuccessor(status, name));
   if (emptied !== undefined) {
     return {
-      sentence: `${emptied} waits with an empty data directory.`,
+      sentence: `Node ${emptied} waits with an empty data directory.`,
       advice: "Replace the member:",
       command: `troupe member replace ${shellWord(emptied)}`,
     };
@@ -133,8 +136,7 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
         : `the cluster tolerates ${counted(health.tolerates, "more failure")}`;
     return {
       sentence: `${verb(absent, "is", "are")} unreachable, and ${margin}.`,
-      advice: "Start each stopped node on its own machine:",
-      command: start(absent),
+      advice: "Start each stopped node again as it was started before, or repair the network.",
     };
   }
   if (full.length > 0) {
@@ -178,7 +180,7 @@ export function verdictOf(status: Status): Verdict {
     return {
       tone: "info",
       word: "connected",
-      sentence: `${status.leader ?? "Another node"} leads, and has not reported on the other nodes yet.`,
+      sentence: `${status.leader === null ? "Another node" : `Node ${status.leader}`} leads, and has not reported on the other nodes yet.`,
     };
   }
   const margin =

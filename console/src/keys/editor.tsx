@@ -24,16 +24,18 @@ interface Conflict {
 
 const expires = (stored: Stored | null) => stored !== null && (stored.expiresAt !== null || stored.lease !== null);
 
+function titleOfConflict(base: Stored | null, theirs: Stored | null): string {
+  if (!theirs) return "This key was deleted, or has expired.";
+  return base ? "Someone else has changed this key." : "A key with this name exists already.";
+}
+
 function BothSides({ base, theirs, mine }: Conflict & { base: Stored | null }) {
   const heading = useRef<HTMLDivElement>(null);
   // The button that had the focus now overwrites.
   useLayoutEffect(() => heading.current?.focus(), [theirs]);
   return (
     <div class="stack" ref={heading} tabIndex={-1}>
-      <Notice
-        tone="warn"
-        title={theirs ? "Someone else has changed this key." : "This key was deleted, or has expired."}
-      >
+      <Notice tone="warn" title={titleOfConflict(base, theirs)}>
         <p>Your value was not saved.{expires(theirs) && " The stored one has a TTL or lease."}</p>
       </Notice>
       {base && theirs && (

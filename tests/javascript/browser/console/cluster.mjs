@@ -19,6 +19,15 @@ export async function followerShowsAllNodes(visit) {
   await isAccessible(page);
 }
 
+/** Only n1 and n2 have started. */
+export async function newClusterWaits(visit) {
+  const page = await visit.open("n1", "search");
+  await sees(page, "The cluster has not formed yet; n3 is missing.");
+  await link(page, "See what to do").click();
+  await sees(page, "A new cluster forms when all of its nodes have started");
+  await hasTexts(page.locator("tbody td:nth-child(3)"), ["up", "up", "unreachable"]);
+}
+
 export async function slowNode(visit) {
   const [, follower] = await visit.roles();
   await visit.put("slow", "worth the wait");
@@ -50,7 +59,7 @@ export async function lostQuorum(visit) {
 
   const status = await visit.open(survivor, "cluster");
   await sees(status, "The cluster has no quorum and refuses writes");
-  await sees(status, `--node ${other}`);
+  await sees(status, `cannot reach nodes ${[leader, other].sort().join(" and ")}.`);
   await visit.control("start", leader);
   await visit.control("start", other);
   await link(page, `Node ${survivor} healthy`).waitFor();

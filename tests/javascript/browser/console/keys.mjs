@@ -93,6 +93,11 @@ export async function createEditDelete(visit) {
     .click();
   await confirm(page, "Restore");
   assert.equal(await visit.text("made/ü?#1"), '{"id":12345678901234567890,"price":1.50}');
+
+  await button(page, "New key").click();
+  await field(page.locator("form"), "Key").fill("made/ü?#1");
+  await button(page, "Save").click();
+  await sees(page, "A key with this name exists already.");
 }
 
 export async function editKeepsVector(visit) {

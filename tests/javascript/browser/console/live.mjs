@@ -50,8 +50,8 @@ export async function failover(visit) {
 
   await sees(onLeader, `Node ${leader} is stopped, or cannot be reached.`);
   await onLeader.getByRole("link", { name: `Continue on ${follower}` }).click();
-  await sees(onLeader, `${leader} is unreachable, and one more failure stops the cluster.`);
-  await sees(onLeader, `trouped --config cluster.toml --node ${leader}`);
+  await sees(onLeader, `Node ${leader} is unreachable, and one more failure stops the cluster.`);
+  await sees(onLeader, "Start each stopped node again");
   await hasTexts(onLeader.locator("a.health"), ["Cluster degraded"]);
   await isAccessible(onLeader);
   await visit.control("start", leader);

@@ -102,8 +102,8 @@ export async function verdicts() {
       health: { status: "degraded", tolerates: 0, problems: [], members: [{ id: "n 2", state }] },
     });
   for (const [trouble, sentence, command] of [
-    [{ state: "log lost" }, /disk of n 2 has lost/, /--join\ntroupe member replace 'n 2'$/],
-    [{ state: "unreachable", waiting: [{ id: "n 2" }] }, /^n 2 waits with an empty/, /^troupe member replace 'n 2'$/],
+    [{ state: "log lost" }, /disk of node n 2 has lost/, /^troupe member replace 'n 2'$/],
+    [{ state: "unreachable", waiting: [{ id: "n 2" }] }, /^Node n 2 waits with an empty/, /^troupe member replace 'n 2'$/],
     [{ state: "disk full" }, /n 2 has a full disk/, /troupe del/],
     [{ state: "catching up" }, /n 2 is behind/, /troupe status/],
     [{ used: 85 }, /^85 % of the memory quota/, /troupe del/],
@@ -114,10 +114,10 @@ export async function verdicts() {
     assert.match(verdict(trouble).command, command);
   }
   const alone = { node_id: "n3", members: [], health: { status: "unavailable" } };
-  assert.equal(verdictOf(alone).sentence, "n3 is not a member of a cluster yet.");
+  assert.equal(verdictOf(alone).sentence, "Node n3 is not a member of a cluster yet.");
   const lost = [{ id: "n1" }, { id: "n2" }];
   const survivor = { ...alone, cluster_id: "c", members: [...lost, { id: "n3" }], waiting: lost };
-  assert.match(verdictOf(survivor).sentence, /empty on n1 and n2\.$/);
+  assert.match(verdictOf(survivor).sentence, /empty on nodes n1 and n2\.$/);
 }
 
 export async function badges() {

@@ -1,6 +1,7 @@
 // Random JSON Patches against RFC 6902 on a plain tree.
 
 #include "command/json_patch.hpp"
+#include "tests/rounds.hpp"
 #include "tests/seed.hpp"
 
 #include <gtest/gtest.h>
@@ -173,7 +174,7 @@ std::string without_blanks(std::string text) {
 
 TEST_F(json_patch_model, random_patches_give_what_the_model_gives) {
   std::size_t applied = 0;
-  for (int round = 0; round < 1'000; ++round) {
+  for (int round = 0; round < rounds(1'000); ++round) {
     auto root = some_tree(3);
     const auto value = json_of(root);
     std::string patch;
@@ -200,7 +201,7 @@ TEST_F(json_patch_model, random_patches_give_what_the_model_gives) {
     ASSERT_EQ(without_blanks(done.bytes), without_blanks(json_of(root))) << value << '\n' << patch;
     ASSERT_LE(done.bytes.size(), value.size() + forecast_json_patch(patch, value.size()).growth) << patch;
   }
-  EXPECT_GT(applied, 500U);
+  EXPECT_GT(applied, rounds(500U));
   EXPECT_LT(applied, 950U);
 }
 

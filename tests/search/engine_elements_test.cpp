@@ -2,6 +2,7 @@
 
 #include "catalog_support.hpp"
 #include "search/engine/value_filter.hpp"
+#include "tests/rounds.hpp"
 #include "tests/seed.hpp"
 
 #include <gmock/gmock.h>
@@ -197,7 +198,7 @@ TEST_F(element_model, agrees_with_searches_changes_watches_and_tokens) {
   while (all.size() < 60)
     records.push_back(all.emplace_back(random_object(2)).json());
   const auto s = with_records(records);
-  for (int round = 0; round < 80 && !HasFailure(); ++round) {
+  for (int round = 0; round < rounds(80) && !HasFailure(); ++round) {
     const auto one = element(2);
     const bool is_negated = below(3) == 0;
     const auto filter = (is_negated ? "-" : "") + one.text;

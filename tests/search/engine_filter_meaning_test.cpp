@@ -3,6 +3,7 @@
 #include "catalog_support.hpp"
 #include "command/facet_text.hpp"
 #include "search/engine/watch_filters.hpp"
+#include "tests/rounds.hpp"
 
 #include <gmock/gmock.h>
 
@@ -177,6 +178,8 @@ TEST_F(filter_meaning, searches_watches_and_changes_agree_with_a_plain_evaluator
     conditions.push_back(
         {a.text + " -(" + b.text + ")", [=](auto& all) { return a.holds(all) && !b.holds(all); }});
   }
+  std::ranges::shuffle(conditions, random);
+  conditions.resize(rounds(conditions.size()));
   for (const auto& [filter, holds] : conditions) {
     keys expected;
     for (const auto& [key, all] : records)

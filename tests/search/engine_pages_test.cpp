@@ -3,6 +3,7 @@
 
 #include "engine_support.hpp"
 #include "search/documents/selection.hpp"
+#include "tests/rounds.hpp"
 #include "tests/seed.hpp"
 
 #include <gmock/gmock.h>
@@ -126,7 +127,7 @@ protected:
 };
 
 TEST_F(result_pages, pages_and_facets_agree_with_a_sorted_list_while_values_are_replaced) {
-  for (int round = 0; round < 8; ++round) {
+  for (int round = 0; round < rounds(8); ++round) {
     write(2'000, round % 4 < 2);
     for (int step = below(2) * 1'000; step > 0 && engine_.merge_some(); --step) {
     }

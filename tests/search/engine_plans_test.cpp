@@ -1,6 +1,7 @@
 // Whichever plan answers a filter, the result is the same, and its work grows with the matches alone.
 
 #include "engine_support.hpp"
+#include "tests/rounds.hpp"
 #include "tests/seed.hpp"
 
 #include <random>
@@ -111,7 +112,7 @@ protected:
 
 TEST_F(engine_plans, every_plan_finds_the_same_matches_while_values_change) {
   change(2'000);
-  for (int round = 0; round < 250; ++round) {
+  for (int round = 0; round < rounds(250); ++round) {
     accept_requests(planned_);
     change(below(60));
     auto [filter, expected] = random_condition(2);

@@ -2,6 +2,7 @@
 
 #include "engine_support.hpp"
 #include "search/text/index_view.hpp"
+#include "tests/rounds.hpp"
 #include "tests/seed.hpp"
 
 #include <random>
@@ -93,7 +94,7 @@ protected:
 };
 
 TEST_F(engine_readable, answers_are_bit_for_bit_those_without_the_other_keys) {
-  for (int round = 0; round < 1'000; ++round) {
+  for (int round = 0; round < rounds(1'000); ++round) {
     const auto r = any_request();
     auto found = mixed.search(r, &readable, kept_space());
     ASSERT_EQ(found.code, search_outcome::ok) << r.query << ": " << found.detail;
@@ -127,7 +128,7 @@ TEST_F(engine_readable, ranks_as_an_index_of_these_keys_does) {
 /// The engine keeps what it knows of the readable keys from one search to the next. Enough changes for the
 /// index to move documents and renumber its slots, and enough other callers to displace what is kept.
 TEST_F(engine_readable, follows_changes_between_searches) {
-  for (int round = 0; round < 2'000; ++round) {
+  for (int round = 0; round < rounds(2'000); ++round) {
     change(random() % 50 == 0 ? 200 : random() % 4);
     for (auto others = random() % 100 == 0 ? 70 : random() % 2; others > 0; --others) {
       const key_ranges other{{"b/" + std::to_string(others)}};
@@ -160,7 +161,7 @@ TEST_F(engine_readable, a_prefix_confines_a_text_search_as_a_permission_does) {
 TEST_F(engine_readable, the_filter_of_a_token_hides_values_as_if_they_were_absent) {
   auto all = make_engine(settings());
   auto passing = make_engine(settings());
-  for (int round = 0; round < 1'500; ++round) {
+  for (int round = 0; round < rounds(1'500); ++round) {
     for (auto changes = random() % 50 == 0 ? 200 : random() % 3; changes > 0; --changes, ++revision) {
       const auto key = pick({"a/", "b/"}) + std::to_string(random() % 40);
       const bool secret = random() % 2 == 0;

@@ -7,6 +7,7 @@
 #include "search/engine/catalog_search.hpp"
 #include "search/engine/saved_text.hpp"
 #include "search/engine/workspace.hpp"
+#include "tests/rounds.hpp"
 #include "tests/seed.hpp"
 #include "tests/support/fault_file.hpp"
 
@@ -174,7 +175,7 @@ protected:
 TEST_F(saved_text, answers_are_those_of_a_rebuild_whatever_is_written_before_during_and_after_the_save) {
   set_collection({{.prefix = "shop/", .fields = {"title", "body"}, .language = "german"}});
   live = empty();
-  for (int round = 0; round < 8 && !HasFailure(); ++round) {
+  for (int round = 0; round < rounds(8) && !HasFailure(); ++round) {
     // Many writes to few keys let the index move documents and drop pages of slots.
     write_some(1'000 + below(2'000));
     write_some(below(12'000), 9);

@@ -1,6 +1,7 @@
 // Tests of the documented behaviour of text_index.
 
 #include "search/words/edit_distance.hpp"
+#include "tests/rounds.hpp"
 #include "tests/search/index_support.hpp"
 
 #include <gtest/gtest.h>
@@ -245,7 +246,7 @@ TEST(text_index, finds_the_best_as_if_it_scored_every_match) {
       nodes.push_back(random.one_in(5) ? any_of({some_word(), some_word()}) : some_word());
     return nodes;
   };
-  for (int i = 0; i < 600; ++i) {
+  for (int i = 0; i < rounds(600); ++i) {
     auto q = random.one_in(3) ? all_of(words(1 + random.below(3))) : any_of(words(1 + random.below(6)));
     q.more_first = q.tag == query_node::type::any_of && !random.one_in(4);
     q.all_first = random.one_in(2);

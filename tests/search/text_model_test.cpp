@@ -2,6 +2,7 @@
 // document.
 
 #include "search/words/edit_distance.hpp"
+#include "tests/rounds.hpp"
 #include "tests/search/index_support.hpp"
 
 #include <gtest/gtest.h>
@@ -294,7 +295,7 @@ TEST_F(text_model, answers_every_query_as_the_model_does) {
   for (int round = 0; round < 25 && !HasFailure(); ++round) {
     change(round == 0 ? 600 : 250);
     if (round % 2 == 1) index_.reclaim_some(200 + random_.below(2'000));
-    for (int i = 0; i < 16 && !HasFatalFailure(); ++i) {
+    for (int i = 0; i < rounds(16) && !HasFatalFailure(); ++i) {
       auto query = any_query(3);
       text_request ask;
       ask.query = &query;

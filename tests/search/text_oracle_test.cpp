@@ -1,6 +1,7 @@
 // Applies the same documents, changes and queries to the text index and to SQLite's FTS5, and expects the
 // same matches and scores.
 
+#include "tests/rounds.hpp"
 #include "tests/search/index_support.hpp"
 
 #include <sqlite3.h>
@@ -193,7 +194,7 @@ protected:
 
 TEST_F(text_oracle, finds_and_ranks_as_fts5_does) {
   questions ask(random_, 400);
-  for (int round = 0; round < 12; ++round) {
+  for (int round = 0; round < rounds(12); ++round) {
     change(1'200, 400, round == 0 ? 2'000 : 700);
     for (int work = 0; work < round % 4; ++work)
       index_.reclaim_some(3'000);

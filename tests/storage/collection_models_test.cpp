@@ -1,6 +1,7 @@
 // Collections with a model of their own.
 
 #include "storage/snapshots/state_hash.hpp"
+#include "tests/rounds.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>
@@ -117,7 +118,7 @@ command random_command(const cluster& d, std::mt19937_64& random) {
 
 TEST(collection_models, a_snapshot_made_during_changes_leads_to_the_same_results_and_state) {
   std::mt19937_64 random{test_seed()};
-  for (int round = 0; round < 1'000; ++round) {
+  for (int round = 0; round < rounds(1'000); ++round) {
     cluster d;
     std::vector<read_view> views; // an older one keeps vectors that the newest must not show
     std::vector<std::pair<entry, command_result>> later;

@@ -5,6 +5,7 @@
 #include "storage/snapshots/state_hash.hpp"
 #include "storage/state/proposal_table.hpp"
 #include "tests/expect_mark.hpp"
+#include "tests/rounds.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>
@@ -281,7 +282,7 @@ TEST(proposers_from_level_2, are_kept_after_a_recent_proposal_regardless_of_memo
 /// same state, and no proposal is applied twice.
 TEST(proposals_of_both_levels, are_the_same_on_every_node) {
   std::mt19937_64 random{test_seed()};
-  for (int round = 0; round < 20; ++round) {
+  for (int round = 0; round < rounds(20); ++round) {
     log_of_proposals log{1, proposal_table{20'000}};
     auto other = log;
     std::set<std::pair<std::uint64_t, std::uint64_t>> applied;

@@ -3,6 +3,7 @@
 #include "storage/state/key_counts.hpp"
 #include "storage/state/key_space.hpp"
 #include "storage/state/range_scan.hpp"
+#include "tests/rounds.hpp"
 #include "tests/seed.hpp"
 
 #include <gtest/gtest.h>
@@ -170,7 +171,7 @@ struct random_history {
 
 TEST(range_count, agrees_with_a_scan_through_writes_compaction_and_snapshots) {
   random_history h;
-  for (int round = 0; round < 150; ++round) {
+  for (int round = 0; round < rounds(150); ++round) {
     h.write();
     if (round % 40 == 39) h.keys = reloaded(*h.keys);
     auto& keys = *h.keys;

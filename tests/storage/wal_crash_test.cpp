@@ -1,6 +1,7 @@
 // Power cuts and disk failures at every operation: all synced records are recovered, and the recovered log is
 // a prefix of the written one.
 
+#include "tests/rounds.hpp"
 #include "tests/storage/wal_support.hpp"
 
 namespace troupe::storage::test::wal_crash_tests {
@@ -138,7 +139,7 @@ TEST(wal_crash, keeps_what_was_synced_when_only_the_process_dies) {
   cut_everywhere(crash_mode::keep_all, 1);
 }
 TEST(wal_crash, keeps_what_was_synced_when_writes_are_reordered_and_torn) {
-  cut_everywhere(crash_mode::reorder, 8);
+  cut_everywhere(crash_mode::reorder, rounds(8));
 }
 
 /// A history with many crashes, failing operations and a disk that is full at times.
@@ -183,7 +184,7 @@ void random_history(std::uint64_t seed) {
 
 TEST(wal_crash, survives_random_histories) {
   auto seed = seed_or(1);
-  for (std::uint64_t i = 0; i < 100 && !testing::Test::HasFailure(); ++i)
+  for (std::uint64_t i = 0; i < rounds(100) && !testing::Test::HasFailure(); ++i)
     random_history(seed + i);
 }
 

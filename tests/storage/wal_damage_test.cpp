@@ -2,6 +2,7 @@
 // recovered as a correct prefix that contains everything that some record claims as synced.
 
 #include "tests/expect_mark.hpp"
+#include "tests/rounds.hpp"
 #include "tests/storage/wal_support.hpp"
 
 #include <algorithm>
@@ -182,7 +183,7 @@ TEST_F(damaged_log, without_one_of_its_files) {
 
 TEST_F(damaged_log, with_random_bytes_written_over_it) {
   std::mt19937_64 random{seed_or(1)};
-  for (int i = 0; i < 3000 && !HasFailure(); ++i) {
+  for (int i = 0; i < rounds(3000) && !HasFailure(); ++i) {
     auto it = std::next(files_.begin(), static_cast<std::ptrdiff_t>(random() % files_.size()));
     auto& [path, content] = *it;
     SCOPED_TRACE(path + ", round " + std::to_string(i));

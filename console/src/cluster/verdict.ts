@@ -177,11 +177,8 @@ export function verdictOf(status: Status): Verdict {
   const trouble = troubleOf(status);
   if (trouble) return { tone: "warn", word: "degraded", ...trouble };
   if (health.status === "unknown") {
-    return {
-      tone: "info",
-      word: "connected",
-      sentence: `${status.leader === null ? "Another node" : `Node ${status.leader}`} leads, and has not reported on the other nodes yet.`,
-    };
+    const leader = status.leader === null ? "Another node" : `Node ${status.leader}`;
+    return { tone: "info", word: "connected", sentence: `${leader} leads, and has not reported on the others yet.` };
   }
   const margin =
     health.tolerates === 0 ? "it cannot tolerate a failure" : `it tolerates ${counted(health.tolerates, "failure")}`;

@@ -25,7 +25,8 @@ export async function newClusterWaits(visit) {
   await sees(page, "The cluster has not formed yet; n3 is missing.");
   await link(page, "See what to do").click();
   await sees(page, "A new cluster forms when all of its nodes have started");
-  await hasTexts(page.locator("tbody td:nth-child(3)"), ["up", "up", "unreachable"]);
+  for (const [id, state] of Object.entries({ n1: "up", n2: "up", n3: "unreachable" }))
+    await hasTexts(page.locator("tbody tr", { hasText: id }).locator("td:nth-child(3)"), [state]);
 }
 
 export async function slowNode(visit) {

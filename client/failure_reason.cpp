@@ -14,7 +14,7 @@ void failure_reason::learn(const cluster_status& status) {
   if (status.leader) {
     if (source_ != source::other) set(only_timed_out);
   } else if (source_ != source::refusal_without_leader) { // A refusal also names the missing addresses.
-    replace(why_no_leader(status), source::status_without_leader);
+    replace(assess(status).no_leader_reason, source::status_without_leader);
   }
 }
 

@@ -121,7 +121,7 @@ std::string joined(const std::vector<std::string>& parts) {
   return out;
 }
 
-std::string why_no_election(const cluster_status& status, const health& so_far) {
+std::string why_no_leader(const cluster_status& status, const health& so_far) {
   if (!status.cluster && status.members.empty())
     return status.self.name + " is not a member of a cluster yet; ask a member";
   if (!status.cluster)
@@ -137,11 +137,6 @@ std::string why_no_election(const cluster_status& status, const health& so_far) 
   if (empty.empty() || left > so_far.voters / 2) return why;
   return why + "; with empty data folders on " + empty +
          " no majority is left: bring the former folders back, or see troupe recover";
-}
-
-std::string why_no_leader(const cluster_status& status, const health& so_far) {
-  return why_no_election(status, so_far) +
-         (status.address_problem.empty() ? "" : "; " + status.address_problem);
 }
 
 } // namespace
@@ -203,7 +198,9 @@ health assess(const cluster_status& status) {
   describe_node(status, out);
   auto well = std::to_string(out.voters_ok) + " of " + std::to_string(out.voters) + " voters";
   if (!status.leader) {
-    out.summary = "UNAVAILABLE: " + why_no_leader(status, out);
+    out.no_leader_reason = why_no_leader(status, out);
+    if (!status.address_problem.empty()) out.no_leader_reason += "; " + status.address_problem;
+    out.summary = "UNAVAILABLE: " + out.no_leader_reason;
     return out;
   }
   if (status.role != node_role::leader) {
@@ -223,10 +220,6 @@ health assess(const cluster_status& status) {
                 ", tolerates " + std::to_string(out.tolerates) +
                 (out.tolerates == 1 ? " failure" : " failures");
   return out;
-}
-
-std::string why_no_leader(const cluster_status& status) {
-  return why_no_leader(status, assess(status));
 }
 
 health assess_with_leader(const cluster_status& status) {

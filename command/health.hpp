@@ -61,11 +61,10 @@ struct health {
   std::vector<std::string> problems;
   std::vector<member_health> members; ///< in the order of the status
   std::string summary;                ///< one line: "healthy: 3 of 3 voters, tolerates 1 failure"
+  std::string no_leader_reason;       ///< empty if the asked node knows a leader
 };
 
 health assess(const cluster_status& status);
-/// Precondition: the status names no leader.
-std::string why_no_leader(const cluster_status& status);
 /// As assess(), but a follower that has the leader's report judges the members by it.
 health assess_with_leader(const cluster_status& status);
 

@@ -15,6 +15,7 @@ namespace {
 using ::testing::HasSubstr;
 
 constexpr std::int64_t tick_ms = 10;
+/// A connection asks every 3 s, and its reason can be that old. Here each call outlasts two questions.
 constexpr std::int64_t status_interval_ms = 100;
 constexpr std::int64_t held_without_leader_ms = 1'500;
 

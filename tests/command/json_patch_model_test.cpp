@@ -202,7 +202,7 @@ TEST_F(json_patch_model, random_patches_give_what_the_model_gives) {
     ASSERT_LE(done.bytes.size(), value.size() + forecast_json_patch(patch, value.size()).growth) << patch;
   }
   EXPECT_GT(applied, rounds(500U));
-  EXPECT_LT(applied, 950U);
+  EXPECT_LT(applied, rounds(950U));
 }
 
 } // namespace

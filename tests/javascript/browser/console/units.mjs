@@ -113,6 +113,7 @@ export async function verdicts() {
     assert.match(verdict(trouble).sentence, sentence);
     assert.match(verdict(trouble).command, command);
   }
+  assert.match(verdict({ state: "log lost" }).advice, /--join/);
   const alone = { node_id: "n3", members: [], health: { status: "unavailable" } };
   assert.equal(verdictOf(alone).sentence, "Node n3 is not a member of a cluster yet.");
   const lost = [{ id: "n1" }, { id: "n2" }];

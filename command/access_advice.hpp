@@ -17,7 +17,9 @@ inline constexpr std::string_view token_is_missing = "access control is on, and 
 
 // The details of the refusals by a connection_guard.
 inline constexpr std::string_view serves_only_own_machine =
-    "access control is off, so this node serves only its own machine. Turn access control on there, or, if "
+    "access control is off, so this node serves only its own machine, and nothing that a proxy has "
+    "forwarded. "
+    "Turn access control on there, or, if "
     "everybody on the network may read and write everything, start the node with TROUPE_TRUSTED_NETWORK=true "
     "([access] trusted_network)";
 inline constexpr std::string_view credentials_need_tls =

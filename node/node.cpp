@@ -302,7 +302,7 @@ exit_code run_node(const config::node_config& config, const std::vector<std::str
   gateway_options.tls = tls.http;
   auto routes = options_of_routes(config, alive);
   routes.review = review;
-  routes.signed_tokens = make_signed_token_cache(cluster);
+  routes.signed_tokens = make_signed_token_cache(cluster, config.cluster_name);
   routes.memory_room = [memory] { return memory->transient_room(); };
   routes.memory_fits = [memory](std::size_t bytes) { return memory->fits(bytes); };
   auto loop = std::make_shared<net::event_loop>(

@@ -4,8 +4,8 @@
 
 namespace troupe {
 
-std::shared_ptr<net::signed_token_cache>
-make_signed_token_cache(std::shared_ptr<const known_cluster> cluster) {
+std::shared_ptr<net::signed_token_cache> make_signed_token_cache(std::shared_ptr<const known_cluster> cluster,
+                                                                 std::string cluster_name) {
   return std::make_shared<net::signed_token_cache>(
       [cluster = std::move(cluster)](const token_claims& claims) {
         return cluster->access().signing_key_of(claims.user, claims.key_id);
@@ -14,7 +14,8 @@ make_signed_token_cache(std::shared_ptr<const known_cluster> cluster) {
           std::string_view text) {
         const auto parsed = filters->parse(text);
         return parsed ? std::string{} : parsed.error().detail;
-      });
+      },
+      std::move(cluster_name));
 }
 
 } // namespace troupe

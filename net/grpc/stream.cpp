@@ -40,6 +40,8 @@ grpc_stream::~grpc_stream() {
 }
 
 void grpc_stream::on_header(std::string_view name, std::string_view value) {
+  if (head_.bytes == 0) head_.metadata.from.guard = link_.client.client_guard();
+  head_.metadata.from.guard.note_header(name);
   head_.bytes += name.size() + value.size() + 32;
   if (head_.bytes <= link_.context.limits.header_bytes_max) head_.add(name, value, link_.context.methods);
 }
@@ -63,7 +65,7 @@ void grpc_stream::on_headers_end() {
   if (status_) return;
   // The fields that would tell may have been skipped.
   if (head_.bytes > link_.context.limits.header_bytes_max) head_.is_grpc = head_.is_post = true;
-  head_.metadata.from.guard = link_.client.client_guard();
+  if (head_.bytes == 0) head_.metadata.from.guard = link_.client.client_guard();
   if (!head_.metadata.from.token) head_.metadata.from.certified_name = link_.client.certified_name();
   if (is_plain() && link_.context.pages) return serve_page();
   if (!is_plain()) link_.context.on_begun(head_.method);

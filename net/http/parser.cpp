@@ -118,6 +118,7 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
     request_.length_known = true;
     return;
   default:
+    request_.guard.note_header({name.data(), name.size()});
     // Boost.Beast has no constants for these fields.
     if (boost::beast::iequals(name, "Idempotency-Key")) return once(request_.idempotency_key, value);
     if (boost::beast::iequals(name, "Last-Event-ID")) return once(request_.last_event_id, value);

@@ -7,7 +7,7 @@ std::shared_ptr<const signed_token> signed_token_cache::find(std::string_view te
   const std::scoped_lock lock{mutex_};
   if (const auto known = newer_.find(hash.words); known != newer_.end()) return known->second;
   const auto former = older_.extract(hash.words);
-  auto token = former ? former.mapped() : read_signed_token(text, check_);
+  auto token = former ? former.mapped() : read_signed_token(text, check_, cluster_name_);
   if (!former) {
     const auto key = token->claims.problem_at(unix_ms).empty() ? key_of_(token->claims) : nullptr;
     if (!key || !token->verify(key)) return token;

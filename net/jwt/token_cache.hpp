@@ -18,8 +18,10 @@ public:
   using key_lookup = std::function<shared_signing_key(const token_claims&)>;
 
   /// The functions are called by one thread at a time.
-  signed_token_cache(key_lookup key_of, token_filter_check check, std::size_t bytes_max = default_bytes_max)
-      : key_of_(std::move(key_of)), check_(std::move(check)), bytes_max_(bytes_max) {}
+  signed_token_cache(key_lookup key_of, token_filter_check check, std::string cluster_name,
+                     std::size_t bytes_max = default_bytes_max)
+      : key_of_(std::move(key_of)), check_(std::move(check)), cluster_name_(std::move(cluster_name)),
+        bytes_max_(bytes_max) {}
 
   /// `hash` is that of the text, and `unix_ms` the present time. Precondition: looks_signed().
   std::shared_ptr<const signed_token> find(std::string_view text, const token_hash& hash,
@@ -30,6 +32,7 @@ private:
 
   key_lookup key_of_;
   token_filter_check check_;
+  std::string cluster_name_;
   std::size_t bytes_max_;
   std::mutex mutex_;
   generation newer_;

@@ -74,7 +74,7 @@ std::optional<std::string> bytes_of_part(std::string_view part) {
 /// Reads a token. Of several problems, it keeps the first.
 class token_reader {
 public:
-  void read(std::string_view text, const token_filter_check& check) {
+  void read(std::string_view text, const token_filter_check& check, std::string_view cluster_name) {
     if (text.size() > limits::signed_token_bytes_max)
       return refuse(describe_excess("the token", text.size(), limits::signed_token_bytes_max));
     const auto first_dot = text.find('.');
@@ -82,6 +82,7 @@ public:
     const auto header = object_in(text.substr(0, first_dot), "header");
     const auto payload = object_in(text.substr(first_dot + 1, last_dot - first_dot - 1), "payload");
     read_header(header);
+    if (const auto* audience = payload.if_contains("aud")) check_audience(*audience, cluster_name);
     read_payload(payload, check);
     parts.message = text.substr(0, last_dot);
     parts.signature = bytes_of_part(text.substr(last_dot + 1)).value_or("");
@@ -129,6 +130,17 @@ private:
     if (header.contains("crit")) refuse("the token's header has crit, and no extension is supported");
   }
 
+  /// RFC 7519, section 4.1.3. The same key may sign tokens for other services.
+  void check_audience(const boost::json::value& claim, std::string_view cluster_name) {
+    const auto is_ours = [&](const boost::json::value& one) {
+      const auto* name = one.if_string();
+      return name != nullptr && !name->empty() &&
+             (*name == "troupe" || std::string_view{name->data(), name->size()} == cluster_name);
+    };
+    if (claim.is_array() ? std::ranges::any_of(claim.get_array(), is_ours) : is_ours(claim)) return;
+    refuse(R"(the token is for another audience: its aud must have "troupe" or the name of the cluster)");
+  }
+
   void read_prefixes(const boost::json::value* claim) {
     const auto* list = claim != nullptr ? claim->if_array() : nullptr;
     if (list == nullptr || !std::ranges::all_of(*list, &boost::json::value::is_string))
@@ -166,10 +178,10 @@ bool looks_signed(std::string_view text) {
   return std::ranges::count(text, '.') == 2;
 }
 
-std::shared_ptr<const signed_token> read_signed_token(std::string_view text,
-                                                      const token_filter_check& check) {
+std::shared_ptr<const signed_token> read_signed_token(std::string_view text, const token_filter_check& check,
+                                                      std::string_view cluster_name) {
   token_reader reader;
-  reader.read(text, check);
+  reader.read(text, check, cluster_name);
   return std::make_shared<const parsed_token>(std::move(reader.claims), std::move(reader.parts));
 }
 

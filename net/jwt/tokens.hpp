@@ -17,9 +17,10 @@ bool looks_signed(std::string_view text);
 using token_filter_check = std::function<std::string(std::string_view filter)>;
 
 /// Reads a token without verifying it. Whatever is wrong with it is in token_claims::problem.
-/// Precondition: looks_signed().
+/// If it names audiences, one of them must be "troupe" or `cluster_name`. Precondition: looks_signed().
 std::shared_ptr<const signed_token> read_signed_token(std::string_view text,
-                                                      const token_filter_check& check = {});
+                                                      const token_filter_check& check = {},
+                                                      std::string_view cluster_name = {});
 
 struct token_to_sign {
   std::string user;

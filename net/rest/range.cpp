@@ -61,6 +61,10 @@ parsed<void> continue_from(std::string_view text, requested_range& range, std::u
   if (at && *at != cursor->revision)
     return problem(problems::bad_parameter,
                    "this cursor belongs to another revision; leave the revision out");
+  // A gateway may have added the prefix to confine its caller, who can make any cursor.
+  const bool ends_within = range.end.empty() || (!cursor->end.empty() && cursor->end <= range.end);
+  if (range.named && !(cursor->start >= range.start && ends_within))
+    return problem(problems::bad_parameter, "this cursor reaches beyond the range of the request");
   range = {std::move(cursor->start), std::move(cursor->end), cursor->reverse, true};
   check = cursor->check;
   at = cursor->revision;

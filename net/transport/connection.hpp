@@ -57,7 +57,7 @@ public:
 
   connection_id id() const { return id_; }
   bool closed() const { return closed_; }
-  /// Returns the guard of the port that has accepted the client, or none for a client on this machine.
+  /// Returns the guard of the port that has accepted the client, as it holds for that client.
   connection_guard guard() const { return guard_; }
   /// Returns whether the client has closed the connection, or its sending side. Returns false once this
   /// connection is closed(). Costs one system call.

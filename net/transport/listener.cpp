@@ -169,8 +169,8 @@ void listener::accept(entrance& at) {
     if (ec == asio::error::operation_aborted || !accepting_) return;
     if (ec) return accept_later(at);
     accepted_socket accepted{std::move(socket), *this};
-    if (options_.guard != connection_guard{} && !is_from_this_machine(accepted.socket))
-      accepted.guard = options_.guard;
+    if (const auto& guard = options_.guard; guard != connection_guard{})
+      accepted.guard = is_from_this_machine(accepted.socket) ? guard.for_own_machine() : guard;
     add(std::move(accepted));
     accept(at);
   });

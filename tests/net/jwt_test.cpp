@@ -50,7 +50,7 @@ std::string token_by(const key_pair& pair, std::string subject = "s") {
 std::string problem_of(const std::string& payload,
                        const std::string& header = R"({"alg":"EdDSA","kid":"k"})") {
   const auto check = [](std::string_view filter) { return std::string{filter == "bad" ? "it is bad" : ""}; };
-  return read_signed_token(to_base64url(header) + '.' + to_base64url(payload) + ".c2ln", check)
+  return read_signed_token(to_base64url(header) + '.' + to_base64url(payload) + ".c2ln", check, "shop")
       ->claims.problem_at(now_ms);
 }
 
@@ -115,6 +115,16 @@ TEST(jwt, each_refusal_names_its_cause) {
   EXPECT_THAT(problem_of("{}", R"({"alg":"EdDSA","kid":"k","crit":["b64"]})"), HasSubstr("crit"));
 }
 
+TEST(jwt, a_token_that_names_audiences_must_name_troupe_or_the_cluster) {
+  const auto problem_with = [](const std::string& audience) {
+    return problem_of(R"({"iss":"app","exp":2000,"read":["a/"],"filter":"*","aud":)" + audience + "}");
+  };
+  for (const auto* ours : {R"("troupe")", R"("shop")", R"(["billing","shop"])"})
+    EXPECT_EQ(problem_with(ours), "") << ours;
+  for (const auto* other : {R"("billing")", R"("Troupe")", R"("")", "[]", R"([["shop"]])", "null", "7"})
+    EXPECT_THAT(problem_with(other), HasSubstr("another audience")) << other;
+}
+
 TEST(jwt, only_one_public_key_of_a_known_and_strong_type_is_read) {
   const auto pair = generate_key_pair().value();
   const auto refusal_of = [](const std::string& pem) { return read_public_key(pem).error().detail; };
@@ -127,7 +137,8 @@ TEST(jwt, only_one_public_key_of_a_known_and_strong_type_is_read) {
 
 TEST(signed_token_cache, a_valid_token_is_read_once_while_it_is_used_and_others_are_not_kept) {
   const auto pair = generate_key_pair().value();
-  signed_token_cache cache{[key = public_half(pair)](const token_claims&) { return key; }, {}, 16'384};
+  signed_token_cache cache{
+      [key = public_half(pair)](const token_claims&) { return key; }, {}, "shop", 16'384};
   const auto find = [&](const std::string& text) { return cache.find(text, hash_of_token(text), now_ms); };
   const auto used = token_by(pair, "used");
   const auto kept = find(used);

@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 30;
+inline constexpr feature_level feature_level_newest = 31;
 /// The level of release 0.7.0. A node admits no peer that does not know it, sends at least at this level, and
 /// takes the writes of clients only once it is in force. So only stored data needs conditions on lower
 /// levels.
@@ -64,6 +64,10 @@ inline constexpr feature_level definition_tags = 27; ///< conditional changes of
 inline constexpr feature_level signing_keys = 29;
 inline constexpr feature_level json_patch = 30;
 inline constexpr feature_level aggregations = 30; ///< buckets and statistics, and pages without a snapshot
+/// Strong entity tags, a kept metric, JSON Patches without stray members, and each node's models in its
+/// reports.
+inline constexpr feature_level checked_writes = 31;
+inline constexpr feature_level guarded_pages = 31; ///< cursors that know the revision of the first page
 
 } // namespace levels
 

@@ -102,15 +102,17 @@ void skip_zone_name(reader& in) {
 std::int64_t read_offset(reader& in) {
   in.take(" ");
   const bool is_named = in.take_all("UTC") || in.take_all("GMT");
-  std::int64_t minutes = 0;
+  std::int64_t seconds = 0;
   if (in.take("+-")) {
     const std::int64_t sign = in.last() == '-' ? -1 : 1;
     const auto hours = is_named ? in.short_number(23) : in.number(2, 23);
-    minutes = sign * (hours * 60 + (in.take(":") || in.at_digit() ? in.number(2, 59) : 0));
+    const auto minutes = in.take(":") || in.at_digit() ? in.number(2, 59) : 0;
+    // The local mean times that zones had at first are no whole minutes.
+    seconds = sign * (hours * 3'600 + minutes * 60 + (in.take(":") ? in.number(2, 59) : 0));
   } else if (!is_named) {
     in.expect("Zz");
   }
-  return minutes * 60'000'000;
+  return seconds * 1'000'000;
 }
 
 /// Returns the microseconds since midnight.

@@ -151,7 +151,7 @@ command is strictly serializable, and a search on any node finds every
 acknowledged write.
 
 The package starts a single node for clients on this machine."
-  DEPENDS adduser RECOMMENDS "ca-certificates, openssl" SUGGESTS "troupe-model-minilm, logrotate"
+  DEPENDS adduser RECOMMENDS "ca-certificates, openssl, tzdata" SUGGESTS "troupe-model-minilm, logrotate"
   CONTROL ${control}/conffiles ${control}/triggers ${control}/postinst ${control}/prerm ${control}/postrm)
 troupe_package(model-minilm NAME troupe-model-minilm SECTION database ARCHITECTURE_ALL
   SUMMARY "English model all-MiniLM-L6-v2 for semantic search in troupe"

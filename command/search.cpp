@@ -41,7 +41,7 @@ bool is_sorted_by_field(const search_request& request) {
 
 std::uint32_t fill_of(const search_request& request) {
   constexpr std::uint32_t usual_page = 10;
-  return request.fill.value_or(is_sorted_by_field(request) ? 1 : usual_page);
+  return request.fill.value_or(request.limit == 0 ? 0 : is_sorted_by_field(request) ? 1 : usual_page);
 }
 
 std::string_view name_of(plan_step::way way) {

@@ -10,6 +10,7 @@
 #include "command/transaction.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -57,11 +58,17 @@ struct sort_key {
 /// Says where the page of a cursor begins, for a node that has not kept the results.
 struct page_start {
   std::string position; ///< the search_hit::position of the last hit before it
-  // The other members are set if the page belongs to a snapshot.
-  std::string kept = {}; ///< the part of the cursor by which one node finds that snapshot
+  std::string kept =
+      {}; ///< if the page belongs to a snapshot: the part of the cursor by which one node finds it
   std::uint32_t hits_before = 0;
-  revision_t revision = {};
+  revision_t revision = {}; ///< of the page before it
+  // These two are set if the first page has made a snapshot.
   std::uint64_t total = 0;
+  revision_t first_revision = {};
+  // The node sets these two for a page beyond that snapshot; see search/engine/moved_hits.hpp.
+  bool may_have_moves = false; ///< The index has changed since `revision`.
+  /// If it is set, no page is found, and the search only tells whether one of these keys has moved.
+  std::shared_ptr<const std::vector<key_value>> versions = {};
 
   friend bool operator==(const page_start&, const page_start&) = default;
 };
@@ -163,8 +170,12 @@ struct search_request {
 bool is_sorted_by_field(const search_request& request);
 
 /// search_request::fill, or its default: 10, whatever the size of the page. If is_sorted_by_field() it is 1,
-/// because partial matches would stand among the others.
+/// because partial matches would stand among the others, and without a page it is 0.
 std::uint32_t fill_of(const search_request& request);
+/// Returns false only if the caller has given search_request::fill.
+inline bool fills_by_default(const search_request& request) {
+  return !request.fill || request.fill_before_filter;
+}
 
 /// A cursor that begins so belongs to no snapshot.
 inline constexpr std::string_view live_cursor_mark = "live.";
@@ -246,8 +257,8 @@ struct search_hit {
   std::optional<double> distance = {}; ///< in metres, from search_request::near to its nearest point
   bool pinned = false;                 ///< by a rule of its collection
   // The members below need search_request::group_size.
-  std::uint64_t group_count = 0;           ///< the matches in its group, with itself
-  std::vector<search_hit> group_hits = {}; ///< those that follow it in its group
+  std::uint64_t group_count = 0;             ///< the matches in its group, with itself
+  std::vector<search_hit> group_hits = {};   ///< those that follow it in its group
   std::vector<search_passage> passages = {}; ///< the best first
   blob vectors = {}; ///< for decode_vectors(), with search_request::include_vectors; empty: it has none
   /// Its place in the order of a paged search, if pages can be found anew from there. Never encoded.
@@ -319,6 +330,8 @@ struct search_result {
   bool text_fallback = false; ///< it was needed, and a warning says why
   /// With search_request::explain, if the caller may read all keys.
   std::vector<plan_step> plan = {};
+  /// With page_start::may_have_moves: the matches that were written since the page before. Never encoded.
+  std::vector<key_value> rewritten = {};
 
   friend bool operator==(const search_result&, const search_result&) = default;
 };
@@ -351,9 +364,9 @@ struct search_status {
   revision_t vector_revision;
   std::uint64_t documents = 0;
   std::uint64_t vectors = 0;
-  std::uint64_t pending = 0; ///< values without a vector so far, cluster-wide
-  std::string model;         ///< name of the cluster's model; empty: none
-  std::uint64_t failed = 0;  ///< values that the provider could not embed
+  std::uint64_t pending = 0;          ///< values without a vector so far, cluster-wide
+  std::string model;                  ///< name of the cluster's model; empty: none
+  std::uint64_t failed = 0;           ///< values that the provider could not embed
   std::uint32_t client_dimension = 0; ///< of the vectors that clients supply; 0: the cluster takes none
   bool by_direction = false;          ///< the metric is the cosine
   std::uint64_t vectors_waiting = 0;  ///< of `vectors`, not yet in the graph

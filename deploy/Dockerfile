@@ -24,7 +24,7 @@ COPY --from=packages /troupe_*${TARGETARCH}.deb /troupe-model-minilm_*.deb /pack
 # ca-certificates: to verify an embedding endpoint with HTTPS.
 # Mode 1777: a new volume inherits it, so any user id can make its data directory there.
 RUN apt-get update && \
-    apt-get install --yes --no-install-recommends /packages/*.deb ca-certificates openssl && \
+    apt-get install --yes --no-install-recommends /packages/*.deb ca-certificates openssl tzdata && \
     install --directory --owner=troupe --group=troupe --mode=1777 /certificates /var/lib/troupe && \
     rm -r /packages /var/lib/apt/lists/*
 USER 10700

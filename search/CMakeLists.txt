@@ -2,7 +2,7 @@ find_package(ICU REQUIRED COMPONENTS uc i18n)
 find_library(STEMMER_LIBRARY stemmer REQUIRED)
 include(words/word_lists.cmake)
 troupe_unit(indexing HOT documents/json_scanner documents/number_set text/highlighter text/inverted_index
-  text/postings/* text/short_texts text/slot_table text/snippet_window words/analyzer words/word_break)
+  text/postings/* text/short_texts text/slot_table text/snippet_window words/analyzer words/ascii_forms words/word_break)
 troupe_unit(matching HOT text/matching/match_* text/matching/phrase_parts text/matching/text_search)
 troupe_unit(columns HOT text/columns/fact_* text/columns/field_counts text/columns/field_order text/columns/field_storage
   text/columns/keyword_table text/columns/number_summary text/columns/ordered_walk text/columns/value_*)

@@ -18,8 +18,8 @@ public:
   indexer_parts(indexer_pointer self, indexer_options options, storage_actor storage,
                 embed_worker_actor worker, caf::strong_actor_ptr raft)
       : context(self, std::move(options)), saved(context),
-        follower(context, saved, std::move(storage), [this] { on_advance(); }),
-        dispatcher(context, follower, std::move(worker)), raft_(std::move(raft)) {
+        follower(context, saved, storage, [this] { on_advance(); }),
+        dispatcher(context, follower, std::move(storage), std::move(worker)), raft_(std::move(raft)) {
     context.on_congestion = [this](key_ranges keys) {
       context.self()->send(caf::actor_cast<raft_actor>(raft_), index_congestion{std::move(keys)});
     };

@@ -50,6 +50,15 @@ kept_results::entry* kept_results::find(std::uint64_t number, std::int64_t now_m
   return &found->second;
 }
 
+const kept_results::entry* kept_results::ending_at(const search_request& page, party_id party) const {
+  const auto& start = page.after.value();
+  for (const auto& [number, one] : entries_)
+    if (one.indexed == start.revision && one.total == start.total && one.party == party && one.is_cut() &&
+        one.hits.back().position == start.position && one.request.filter == page.filter)
+      return &one;
+  return nullptr;
+}
+
 void kept_results::expire(std::int64_t now_ms) {
   erase_values_if(entries_, [&](auto& one) {
     bool over = one.second.expiry.passed(now_ms);

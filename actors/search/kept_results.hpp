@@ -57,6 +57,8 @@ public:
   /// new one may exceed it, and is then the first to go.
   std::uint64_t add(entry e, std::int64_t now_ms, std::size_t room = bytes_max);
   entry* find(std::uint64_t number, std::int64_t now_ms);
+  /// Returns the party's results that end where this page of a search begins, or null.
+  const entry* ending_at(const search_request& page, party_id party) const;
   void expire(std::int64_t now_ms);
 
   /// Returns what all cursors into an entry begin with.

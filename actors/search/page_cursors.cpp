@@ -25,6 +25,7 @@ void serialize(Archive& ar, cursor_content& v, unsigned level) {
   ar& v.start.hits_before;
   ar& v.start.revision;
   ar& v.start.total;
+  if (level >= levels::guarded_pages) ar& v.start.first_revision;
 }
 
 /// The encoded content, in an envelope that every version can read.
@@ -51,7 +52,9 @@ std::string cursor_at(search_request search, const page_start& start) {
   search.facets.clear();
   search.offset = 0;
   search.wait_vectors = false;
-  sealed_cursor sealed{.content = encode(cursor_content{std::move(search), start}, feature_level_newest)};
+  // Each node that may be in the cluster can read what needs no newer level.
+  const auto level = start.first_revision ? feature_level_newest : feature_level_floor;
+  sealed_cursor sealed{level, encode(cursor_content{std::move(search), start}, level)};
   sealed.checksum = crc32c(sealed.content);
   const auto text = absl::WebSafeBase64Escape(encode(sealed));
   if (start.kept.empty() || start.hits_before >= limits::search_results_max)
@@ -75,6 +78,7 @@ std::optional<search_request> resumed_search(const search_request& with_cursor) 
   if (!search.paged || !search.cursor.empty() || search.matches_from || !is_resumable(search))
     return std::nullopt;
   if (continues_snapshot(with_cursor)) start.kept = kept.substr(0, kept.rfind('-'));
+  if (search.snapshot && !start.first_revision) start.first_revision = start.revision;
   search.limit = with_cursor.limit;
   search.freshness = with_cursor.freshness;
   search.token_filter = with_cursor.token_filter;

@@ -12,12 +12,12 @@
 namespace troupe {
 
 search_dispatcher::search_dispatcher(indexer_context& context, index_follower& follower,
-                                     embed_worker_actor embedder)
+                                     storage_actor storage, embed_worker_actor embedder)
     : context_(context), options_(context.options()), follower_(follower),
       queries_(
           context, follower.access(), answers_, std::move(embedder),
           [this](const search_ptr& s, std::optional<std::size_t> mistyped_of) { queue(s, mistyped_of); }),
-      workers_(context), kept_(options_.seed) {}
+      workers_(context), kept_(options_.seed), history_(context, std::move(storage), kept_) {}
 
 bool search_dispatcher::lacks_memory(const routed_search& s) const {
   if (!follower_.lacks_memory()) return false;
@@ -275,7 +275,7 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
       return want_tick();
     }
     if (end.listing) send_listing(s->asked, *std::move(end.listing));
-    if (end.page) send_page(s->asked, party, readable, end);
+    if (end.page) check_page(s, party, readable, end);
     if (mistyped_of && !end.gave_up) queries_.embed(s, *mistyped_of, std::move(end.mistyped));
     context_.gate().end(reader);
     context_.run_gate();
@@ -327,6 +327,22 @@ std::string search_dispatcher::cursor_of_kept(const routed_search& s, party_id p
     return kept_.cursor(place->number, next);
   return cursor_at(kept->request, {page.hits.back().position, kept_.name_of(place->number), next,
                                    kept->indexed, kept->total});
+}
+
+void search_dispatcher::check_page(const search_ptr& s, party_id party, key_ranges readable,
+                                   search_job_end& end) {
+  if (s->unchecked_page) return send_page(s->asked, party, std::move(readable), *s->unchecked_page);
+  if (end.page->rewritten.empty()) return send_page(s->asked, party, std::move(readable), end);
+  auto rewritten = std::exchange(end.page->rewritten, {});
+  s->unchecked_page = std::make_shared<search_job_end>(std::move(end));
+  history_.fetch(s->asked.request, party, std::move(rewritten), [this, s](version_history::versions all) {
+    s->versions = std::move(all);
+    if (s->versions) return queue(s);
+    answers_.fail(s->asked,
+                  failed_search(search_outcome::cursor_gone,
+                                "matches were written since the last page, and the history no longer "
+                                "tells whether that has moved them"));
+  });
 }
 
 void search_dispatcher::send_page(const routed_search& s, party_id party, key_ranges readable,

@@ -7,13 +7,15 @@
 #include "actors/search/index_follower.hpp"
 #include "actors/search/query_embedding.hpp"
 #include "actors/search/search_workers.hpp"
+#include "actors/search/version_history.hpp"
 
 namespace troupe {
 
 class search_dispatcher {
 public:
   /// `embedder` embeds queries with indexer_options::model; it may be null.
-  search_dispatcher(indexer_context& context, index_follower& follower, embed_worker_actor embedder);
+  search_dispatcher(indexer_context& context, index_follower& follower, storage_actor storage,
+                    embed_worker_actor embedder);
 
   /// Takes new searches, and lets them wait until the index has, for their keys, reached the log index of the
   /// batch, and any `min_revision` and vectors that they ask for. A search with a cursor skips that wait.
@@ -96,6 +98,9 @@ private:
   /// still gets a cursor, whose use then fails.
   std::string cursor_of_kept(const routed_search& s, party_id party, key_ranges readable,
                              search_job_end& end);
+  /// Goes on with the page that a job has found. It is sent unless some of its search's matches were written
+  /// since the page before; then a further job has to tell first that none of them has moved.
+  void check_page(const search_ptr& s, party_id party, key_ranges readable, search_job_end& end);
   /// Sends a page, with a cursor if more hits follow. Precondition: `end` has a page.
   void send_page(const routed_search& s, party_id party, key_ranges readable, search_job_end& end);
 
@@ -108,6 +113,7 @@ private:
   search_workers workers_;
   pending_searches pending_;
   kept_results kept_;
+  version_history history_;
   std::int64_t own_tick_due_ms_ = 0;
   bool has_several_ = false; ///< run_ready() lets several searches go on, which workers can run side by side
 };

@@ -132,6 +132,10 @@ search_result find_page(const search_job& job, search::workspace& space, const s
   all.limit = keeps_results(request) ? limits::search_results_max / request.group_size.value_or(1)
                                      : request.offset + request.limit + 1;
   all.offset = 0;
+  if (request.after && request.snapshot && !is_in_snapshot) {
+    all.after->versions = job.search->versions;
+    all.after->may_have_moves = all.after->versions || job.progress.indexed != request.after->revision;
+  }
   all.highlights = false;
   all.values = true;
   all.select.clear(); // highlights need the whole value

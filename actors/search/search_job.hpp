@@ -26,6 +26,9 @@ struct running_search {
   index_progress waited_for = {}; ///< how far the index was for its keys when it left pending_searches
   /// The versions of the permissions and the collections at that moment, which decide what its keys are.
   std::pair<index_t, index_t> keys_chosen_by = {};
+  // These two are set while it is checked whether writes have moved the matches of a page.
+  std::shared_ptr<struct search_job_end> unchecked_page = {};
+  std::shared_ptr<const std::vector<key_value>> versions = {};
 };
 
 /// One job of a search worker: the searches of a request, a further page, a listing of collections, or

@@ -3,6 +3,8 @@
 #include "actors/messages/raft_messages.hpp"
 #include "actors/unreadable_value.hpp"
 #include "base/assert.hpp"
+#include "storage/state/listings.hpp"
+#include "storage/state/state_machine_parts.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -120,6 +122,17 @@ work_estimates estimate(const storage_state::parts& own, const work_request& ask
   storage::work_budget turn{own.options.apply_work};
   for (auto next = asked.commands.begin(); next != asked.commands.end() && !turn.is_used_up(); ++next)
     turn.spend(found.of_commands.emplace_back(own.machine->work_of(next->view(), asked.enough)));
+  return found;
+}
+
+former_versions find_versions(const storage::state_machine& machine, const former_versions_request& asked) {
+  constexpr std::size_t visited_in_turn = 10'000;
+  former_versions found;
+  found.is_compacted = asked.last < machine.compacted() || asked.last > machine.revision();
+  const auto first = found.is_compacted ? machine.revision() : asked.first;
+  for (std::size_t visited = 0; found.keys < asked.keys.size() && visited < visited_in_turn; ++found.keys)
+    visited += storage::add_former_versions(*machine.parts().keys, asked.keys[found.keys], first,
+                                            found.is_compacted ? first : asked.last, found.values);
   return found;
 }
 
@@ -289,6 +302,7 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
       [=](prepare_events step) { prepare_events_for(self, step.hub); },
       [=](const work_request& asked) { return estimate(*own, asked); },
       [=](const pending_request& what) { return ask_for_follower<pending_values>(self, what); },
+      [=](const former_versions_request& asked) { return find_versions(*own->machine, asked); },
       [=](compaction_step) { compact_for_missed_ticks(self); },
       [=](facts_request) { return facts_of(*own->machine); },
       [=](open_read_view_request) { return open_view(self); },

@@ -27,7 +27,7 @@ public:
   /// Parses the filter of a new group; no event passes it before want_from(). Fails if the text is no filter.
   result<group_filter> parse(const std::string& text);
   /// Fails if the settings of a collection keep the filter from judging some of these keys.
-  result<void> check_fields(std::string_view text, const key_ranges::range& keys) const {
+  result<void> check_fields(std::string_view text, const key_ranges::range& keys) {
     return filters_.check_fields(text, keys);
   }
   /// Makes the filter apply to the events from the revision `from` on, unless it does already. It then gets a

@@ -49,6 +49,18 @@ void add_facets(json_writer& out, std::string_view facets) {
   });
 }
 
+bool has_statistics(std::string_view facets) {
+  bool found = false;
+  each_json_part(facets, [&](auto&, std::string_view facet) {
+    for (const auto* option : {"stats", "sort"}) {
+      const auto value = facet.starts_with('{') ? json_member(facet, option) : "";
+      found = found || facet.contains(std::string{":"} + option + '=') ||
+              !(value.empty() || value == "null" || value == R"("")" || value == "[]");
+    }
+  });
+  return found;
+}
+
 } // namespace
 
 search_tool::search_tool(tool_arguments arguments) : arguments_(std::move(arguments)) {
@@ -58,6 +70,7 @@ search_tool::search_tool(tool_arguments arguments) : arguments_(std::move(argume
   if (!has_query_) return;
   tries_hybrid_ = !arguments_.text("mode") && !arguments_.text("sort");
   mode_ = arguments_.text("mode").value_or(tries_hybrid_ ? "hybrid" : "text");
+  asks_for_figures_ = limit_ == 0 || has_statistics(arguments_.json("facets"));
   if (mode_ == "semantic") stage_ = stage::similar;
 }
 
@@ -76,12 +89,10 @@ std::string search_tool::body() const {
         .add("mode", mode_);
     const std::uint64_t end = limits::search_results_max;
     out.add("limit", offset_ < end ? std::min(limit_, end - offset_) : limit_).add("offset", offset_);
-    if (limit_ > 0 && offset_ + limit_ >= end && is_resumable())
-      out.add("paged", true).add("snapshot", false);
+    if (limit_ > 0 && offset_ + limit_ >= end && is_resumable()) out.add("paged", true);
     if (mode_ != "text") out.add("vectors", "wait");
     if (tries_hybrid_) out.add("text_fallback", true);
-    if (has_query_ && mode_ != "semantic")
-      out.add("fill", needs_all_words ? 0 : std::max<std::uint64_t>(limit_, 1));
+    if (has_query_ && mode_ != "semantic") out.add("fill", needs_all_words || asks_for_figures_ ? 0 : limit_);
     if (mode_ != "text" && stage_ != stage::nearest)
       out.add("min_similarity", json_raw{needs_all_words ? unreachable_similarity : R"("auto")"});
     const auto copy = [&](const std::string& name) {
@@ -121,6 +132,8 @@ std::optional<search_tool::stage> search_tool::stage_after(std::string_view answ
   if (!has_query_ || (total == 0 && std::ranges::any_of(warnings_in(answer), is_mistake_in_filter)))
     return std::nullopt;
   const bool is_first_page_by_score = offset_ == 0 && !arguments_.text("sort");
+  if (stage_ == stage::matching && total == 0 && asks_for_figures_ && (tries_hybrid_ || mode_ == "text"))
+    return std::nullopt;
   if (stage_ == stage::matching && total == 0)
     return arguments_.text("filter") ? stage::unfiltered : stage::similar;
   if (stage_ == stage::matching && total < limit_ && is_first_page_by_score) return stage::similar;
@@ -183,8 +196,11 @@ result<std::string> search_tool::output(std::string_view answer, std::string_vie
   else if (stage_ == stage::similar && matches_.empty() && total > 0)
     warnings.push_back(std::string{mode == "semantic" ? "" : "no value has all the words; "} +
                        "hits, total and facets are those of the values that have " +
-                       (mode == "semantic" ? "" : "some of them") + (mode == "hybrid" ? " or " : "") +
-                       (mode == "text" ? "" : "a similar meaning"));
+                       (mode == "semantic" || asks_for_figures_ ? "a similar meaning"
+                        : mode == "text"                        ? "some of them"
+                                                                : "some of them or a similar meaning"));
+  else if (has_query_ && total == 0 && asks_for_figures_ && stage_ == stage::matching)
+    warnings.emplace_back("no value has all the words; a search for hits, without sums, shows similar ones");
   else if (has_query_ && total == 0 && arguments_.text("sort") && !arguments_.text("mode"))
     warnings.emplace_back(
         "a sorted search goes by words alone; to find a similar meaning, use the mode hybrid");
@@ -196,7 +212,11 @@ result<std::string> search_tool::output(std::string_view answer, std::string_vie
     add_hits(out, page, "hits", json_member(answer, "hits"));
     const auto next = offset_ + page.count;
     out.add("total", total).add("mode", mode);
-    copy_members(out, answer, {"facets", "facet_stats", "facets_cut", "corrections"});
+    copy_members(out, answer, {"facets"});
+    const bool is_filled =
+        stage_ == stage::similar && matches_.empty() && mode_ != "semantic" && !asks_for_figures_;
+    if (!is_filled) copy_members(out, answer, {"facet_stats"});
+    copy_members(out, answer, {"facets_cut", "corrections"});
     if (!similar.empty() && !page.is_cut) add_hits(out, page, "similar", similar);
     if (!warnings.empty()) out.add("warnings", warnings);
     if (cursor_) return add_cursor(out, answer);

@@ -4,7 +4,8 @@
 // values that have all the words. If there are none, or they leave room on the first page of an unsorted
 // search, a further search adds the values that have some of the words or, except in the mode `text`, are
 // near in meaning. They are listed apart, unless no value has all the words even without the filter: then
-// they are the hits. The mode `semantic` searches only by meaning.
+// they are the hits. That never holds for a sum or a count without hits, to which only the modes `hybrid` and
+// `semantic` add values by their meaning, if they are named. The mode `semantic` searches only by meaning.
 //
 // Pages are turned by an offset, which is short for a model to repeat. Where offsets end, a search whose
 // order does not depend on scores goes on by a cursor that any node accepts.
@@ -63,6 +64,7 @@ private:
   /// The mode is hybrid only by default, since there is a query but neither a mode nor a sort order. Cleared
   /// when the search is refused.
   bool tries_hybrid_ = false;
+  bool asks_for_figures_ = false; ///< for a count without hits, or for the statistics of a facet
   stage stage_ = stage::matching;
   /// The answer of the stage `matching`, kept while further searches run. It is dropped if no value has all
   /// the words, even without the filter.

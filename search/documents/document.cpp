@@ -2,7 +2,9 @@
 
 #include "base/utf8.hpp"
 #include "search/documents/canonical_text.hpp"
+#include "search/documents/internal_fields.hpp"
 #include "search/documents/json_scanner.hpp"
+#include "search/documents/scalars.hpp"
 
 #include <absl/container/btree_map.h>
 #include <absl/container/flat_hash_map.h>
@@ -30,6 +32,7 @@ public:
   collector(extracted& out, std::span<const std::string> with_codes) : out_(out), with_codes_(with_codes) {}
 
   void on_string(std::string_view path, std::string_view value) override {
+    if (!path.empty() && value.size() <= keyword_bytes_max) add_numeral(path, value);
     if (!admits(path, field_fact::type::keyword, value)) return;
     if (!value.empty()) out_.texts.push_back({field_, std::string{value}, false, has_codes(path)});
     if (auto keyword = keyword_of(value))
@@ -38,11 +41,7 @@ public:
   }
 
   void on_number(std::string_view path, json_number value) override {
-    if (!admits(path, field_fact::type::number, value.nearest, value.beyond)) {
-      if (!path.empty() && repeated_ < out_.facts.size()) ++out_.facts[repeated_].times;
-      return;
-    }
-    add({field_, field_fact::type::number, value, {}});
+    if (!add_number(path, value)) return;
     if (value < 0 || value.nearest != std::trunc(value.nearest)) return;
     // Numbers beyond 64 bits have lost digits.
     if (value.nearest <= (has_codes(path) ? 0x1p64 : number_word_max))
@@ -54,12 +53,33 @@ public:
       add({field_, field_fact::type::boolean, value ? 1.0 : 0.0, {}});
   }
 
+  void on_empty(std::string_view path) override { on_boolean(shape_field(path), false); }
+  void on_further_object(std::string_view path) override { on_boolean(shape_field(path), true); }
+
 private:
   /// After so many scalars, names are shared and repetitions are left out. That bounds what a value costs by
   /// a small multiple of its size.
   static constexpr std::size_t plain_scalars_max = 65'536;
 
   bool has_codes(std::string_view path) const { return std::ranges::count(with_codes_, path) > 0; }
+
+  /// Returns false if the number only counts as a repetition.
+  bool add_number(std::string_view path, json_number value) {
+    const bool is_new = admits(path, field_fact::type::number, value.nearest, value.beyond);
+    if (is_new)
+      add({field_, field_fact::type::number, value, {}});
+    else if (!path.empty() && repeated_ < out_.facts.size())
+      ++out_.facts[repeated_].times;
+    return is_new;
+  }
+
+  void add_numeral(std::string_view path, std::string_view text) {
+    const auto number = number_of_string(text);
+    if (!number) return;
+    const auto field = numerals_field(path);
+    add_number(field, *number);
+    if (!keeps_its_digits(text)) on_boolean(field, true);
+  }
 
   /// Returns whether the scalar is to be collected, and then sets `field_`.
   bool admits(std::string_view path, const auto&... scalar) {
@@ -111,6 +131,13 @@ private:
   std::string_view field_;
 };
 
+/// Unlike "{{name}}", such a text is meant as JSON even if it is malformed.
+bool begins_with_member(std::string_view value) {
+  if (!begins_like_record(value)) return false;
+  const auto next = value.find_first_not_of(" \t\r\n", value.find('{') + 1);
+  return next != std::string_view::npos && value[next] == '"';
+}
+
 } // namespace
 
 bool begins_like_record(std::string_view value) {
@@ -132,15 +159,17 @@ extracted extract(const document& d) {
 extracted extract_with_codes(const document& d, std::span<const std::string> fields) {
   const bool is_typed = d.type == media_type::json;
   const bool may_be_json = is_typed || (d.may_be_json && begins_like_record(d.value));
-  if (d.type == media_type::bytes && !may_be_json) return {};
-  if (!is_utf8(d.value)) return {{}, {}, d.type != media_type::bytes};
-  if (may_be_json) {
+  if (d.type == media_type::bytes && !may_be_json) return {{}, {}, begins_with_member(d.value)};
+  const bool is_text = is_utf8(d.value);
+  if (is_text && may_be_json) {
     extracted out;
     collector listener{out, fields};
     if (scan_json(d.value, listener)) return out;
   }
-  if (d.type != media_type::text || d.value.empty()) return {{}, {}, is_typed};
-  return {{{"", std::string{d.value}}}, {}};
+  const bool is_unreadable =
+      is_typed || (d.type == media_type::text && !is_text) || begins_with_member(d.value);
+  if (!is_text || d.type != media_type::text || d.value.empty()) return {{}, {}, is_unreadable};
+  return {{{"", std::string{d.value}}}, {}, is_unreadable};
 }
 
 std::vector<std::string> long_strings_in(std::string_view json, std::string_view field) {

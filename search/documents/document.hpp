@@ -61,7 +61,9 @@ struct extracted {
   /// In the order of the value. Of a very long array, both lists may leave out repetitions.
   std::vector<text_part> texts;
   std::vector<field_fact> facts;
-  bool is_partial = false; ///< the value is malformed, so a filter may be wrong about it
+  /// The value is text that is not UTF-8, or is meant as JSON and was not read as that. What it has in its
+  /// fields is unknown.
+  bool is_unreadable = false;
 };
 
 /// Returns whether text or bytes may be a record: they begin as a JSON object does, or an array of objects.
@@ -69,8 +71,9 @@ bool begins_like_record(std::string_view value);
 /// Returns whether extract() reads a value of another type as JSON, because it is a valid record.
 bool is_untyped_record(const document& d);
 
-/// What the text index takes from a value: all of it. Empty for other bytes than a record, for text that is
-/// not UTF-8 and for malformed JSON, which gateways refuse but CAF clients can store. A pure function.
+/// What the text index takes from a value: all of it, with the facts of numerals_field() and shape_field().
+/// Empty for other bytes than a record, for text that is not UTF-8 and for malformed JSON, which gateways
+/// refuse but CAF clients can store. A pure function.
 extracted extract(const document& d);
 /// The same where these fields may have codes, such as article numbers: all their whole numbers are words.
 extracted extract_with_codes(const document& d, std::span<const std::string> fields);

@@ -30,12 +30,29 @@ void element_reader::any_element(std::string_view json, const test& fits) {
 }
 
 bool element_reader::read_value(std::optional<std::string_view> rest) {
-  if (in_.sees('[')) return in_.elements([&] { return read_value(rest); });
-  if (!in_.sees('{')) return !in_.value().empty();
+  // Arrays may be nested to any depth, so they are only counted.
+  std::size_t arrays = 0;
+  do {
+    if (in_.take('[')) {
+      ++arrays;
+    } else if (in_.take(']')) {
+      --arrays;
+    } else if (in_.sees('{')) {
+      if (!read_object(rest)) return false;
+    } else if (!in_.take(',')) {
+      in_.value();
+    }
+    in_.blanks();
+  } while (arrays > 0 && !in_.failed());
+  return !in_.failed();
+}
+
+bool element_reader::read_object(std::optional<std::string_view> rest) {
   const auto first = members_.size();
   if (!in_.elements([&] { return read_member(rest); })) return false;
-  if (members_.size() == first) return true;
-  element_.assign(opening_).append("{").append(members_, first + 1).append(depth_ + 1, '}');
+  if (members_.size() == first && rest) return true;
+  element_.assign(opening_).append("{").append(members_, std::min(first + 1, members_.size()));
+  element_.append(depth_ + 1, '}');
   members_.resize(first);
   return !(*fits_)(element_);
 }

@@ -22,13 +22,14 @@ public:
 
   /// Calls `fits` for each object in the field, also within arrays, until it returns true. Members with
   /// dotted names, such as "comments.author", form one more object. Precondition: scan_json() accepts the
-  /// text, which bounds its depth.
+  /// text.
   void any_element(std::string_view json, const test& fits);
 
 private:
-  /// `rest` is the path from the current value to the elements, and none if they are there. Both functions
+  /// `rest` is the path from the current value to the elements, and none if they are there. These functions
   /// return false once an element has fitted.
   bool read_value(std::optional<std::string_view> rest);
+  bool read_object(std::optional<std::string_view> rest);
   bool read_member(std::optional<std::string_view> rest);
   bool is_wanted(std::string_view name) const;
 

@@ -1,124 +1,120 @@
 #include "search/documents/json_scanner.hpp"
 
-#include <boost/json/basic_parser_impl.hpp>
+#include "base/json_cursor.hpp"
+
+#include <absl/container/inlined_vector.h>
+
 #include <cstdint>
+#include <utility>
 
 namespace troupe::search {
 
 namespace {
 
-/// Receives the events of Boost.JSON's parser, keeps the path, and passes the scalars on.
-struct event_handler {
-  using error_code = boost::json::error_code;
-  using text = boost::json::string_view;
+class scalar_scanner {
+public:
+  scalar_scanner(std::string_view text, json_listener& listener) : in_(text), listener_(listener) {}
 
-  static constexpr std::size_t unlimited = static_cast<std::size_t>(-1);
-  static constexpr std::size_t max_object_size = unlimited;
-  static constexpr std::size_t max_array_size = unlimited;
-  static constexpr std::size_t max_key_size = unlimited;
-  static constexpr std::size_t max_string_size = unlimited;
-
-  explicit event_handler(json_listener& to) : listener(to) {}
-
-  bool on_document_begin(error_code&) { return true; }
-  bool on_document_end(error_code&) { return true; }
-  bool on_object_begin(error_code&) { return open(); }
-  bool on_object_end(std::size_t, error_code&) { return close(); }
-  bool on_array_begin(error_code&) { return open(); }
-  bool on_array_end(std::size_t, error_code&) { return close(); }
-
-  // Names, strings and numbers with escapes or across a buffer arrive in parts.
-  bool on_key_part(text s, std::size_t, error_code&) { return keep(s); }
-  bool on_string_part(text s, std::size_t, error_code&) { return keep(s); }
-  bool on_number_part(text s, error_code&) { return keep(s); }
-
-  bool on_key(text s, std::size_t, error_code&) {
-    leave_name();
-    enter_name(whole(s));
-    part.clear();
-    return true;
+  bool run() {
+    in_.blanks();
+    while ((begin_value() || next_value()) && !in_.failed()) {
+      in_.blanks();
+      if (closers_.back() == '}') enter_member();
+    }
+    in_.blanks();
+    return !in_.failed() && in_.rest().empty();
   }
-  bool on_string(text s, std::size_t, error_code&) {
-    listener.on_string(path, whole(s));
-    part.clear();
-    return true;
-  }
-  bool on_int64(std::int64_t, text s, error_code&) { return number(s); }
-  bool on_uint64(std::uint64_t, text s, error_code&) { return number(s); }
-  bool on_double(double, text s, error_code&) { return number(s); }
-  bool on_bool(bool value, error_code&) {
-    listener.on_boolean(path, value);
-    return true;
-  }
-  bool on_null(error_code&) { return true; }
-  bool on_comment_part(text, error_code&) { return true; }
-  bool on_comment(text, error_code&) { return true; }
 
 private:
-  bool keep(text s) {
-    part.append(s.data(), s.size());
-    return true;
-  }
-  std::string_view whole(text s) {
-    if (part.empty()) return {s.data(), s.size()};
-    part.append(s.data(), s.size());
-    return part;
-  }
-  /// Converts the text itself: the parser's own double can differ in the last bit.
-  bool number(text s) {
-    const auto written = whole(s);
-    const auto value = parse_json_number(written);
-    value ? listener.on_number(path, *value) : listener.on_string(path, written);
-    part.clear();
+  struct member {
+    std::uint16_t outer_path_bytes = 0;
+    bool has_object = false;
+  };
+
+  /// Returns true inside an array or object that has elements, and false after a whole value.
+  bool begin_value() {
+    const bool is_object = in_.sees('{');
+    if (!is_object && !in_.sees('[')) {
+      read_scalar();
+      return false;
+    }
+    if (is_object && std::exchange(members_.back().has_object, true)) listener_.on_further_object(path_);
+    const char closer = is_object ? '}' : ']';
+    in_.skip(1);
+    in_.blanks();
+    if (in_.take(closer)) {
+      listener_.on_empty(path_);
+      return false;
+    }
+    closers_ += closer;
     return true;
   }
 
-  bool open() {
-    named.push_back(0);
-    return true;
-  }
-  bool close() {
-    leave_name();
-    named.pop_back();
-    return true;
-  }
-  void enter_name(std::string_view name) {
-    named.back() = 1;
-    names.push_back(path.size());
-    if (cut_at != 0) return;
-    if (names.size() > 1) path.push_back('.');
-    if (path.size() + name.size() > field_bytes_max) cut_at = names.size();
-    path.append(cut_at != 0 ? "…" : name);
+  /// Closes what ends here. Returns whether another element follows.
+  bool next_value() {
+    for (; !closers_.empty() && !in_.failed(); closers_.pop_back()) {
+      if (closers_.back() == '}') leave_member();
+      in_.blanks();
+      if (in_.take(',')) return true;
+      in_.expect(closers_.back());
+    }
+    return false;
   }
 
-  /// Removes the name of the last member of the innermost object, if there was one.
-  void leave_name() {
-    if (named.back() == 0) return;
-    named.back() = 0;
-    if (cut_at == names.size()) cut_at = 0;
-    path.resize(names.back());
-    names.pop_back();
+  void read_scalar() {
+    const auto text = in_.sees('"') ? in_.string() : in_.value();
+    if (in_.failed()) return;
+    switch (text.front()) {
+    case '"': return listener_.on_string(path_, characters_of(text));
+    case 'n': return listener_.on_empty(path_);
+    case 't':
+    case 'f': return listener_.on_boolean(path_, text.front() == 't');
+    default:
+      const auto number = parse_json_number(text);
+      return number ? listener_.on_number(path_, *number) : listener_.on_string(path_, text);
+    }
   }
 
-  json_listener& listener;
-  std::vector<char> named; ///< for each open array and object: whether the name of a member is entered
-  std::string path;
-  std::vector<std::size_t> names; ///< length of the path before each name on it
-  std::size_t cut_at = 0;         ///< how many names there were with the one that did not fit; 0: all fit
-  std::string part;
+  /// The result is valid until the next call.
+  std::string_view characters_of(std::string_view quoted) {
+    if (!quoted.contains('\\')) return quoted.substr(1, quoted.size() - 2);
+    unescaped_ = unescaped(quoted);
+    for (auto at = unescaped_.find('\xED'); at != std::string::npos; at = unescaped_.find('\xED', at + 1))
+      if (!decode_utf8(unescaped_, at).valid) unescaped_.replace(at, 3, "\uFFFD");
+    return unescaped_;
+  }
+
+  void enter_member() {
+    const auto quoted = in_.name();
+    if (in_.failed()) return;
+    members_.push_back({static_cast<std::uint16_t>(path_.size())});
+    if (cut_at_ != 0) return;
+    const auto name = characters_of(quoted);
+    if (members_.size() > 2) path_.push_back('.');
+    if (path_.size() + name.size() > field_bytes_max) cut_at_ = members_.size();
+    path_.append(cut_at_ != 0 ? "…" : name);
+  }
+
+  void leave_member() {
+    if (cut_at_ == members_.size()) cut_at_ = 0;
+    path_.resize(members_.back().outer_path_bytes);
+    members_.pop_back();
+  }
+
+  json_cursor in_;
+  json_listener& listener_;
+  std::string closers_; ///< of the open arrays and objects
+  /// Those on the path, behind one that stands for the whole text.
+  absl::InlinedVector<member, 16> members_{member{}};
+  std::string path_;
+  std::size_t cut_at_ = 0; ///< how many members there were with the one whose name did not fit; 0: all fit
+  std::string unescaped_;
 };
 
 } // namespace
 
 bool scan_json(std::string_view text, json_listener& listener) {
-  text = without_utf8_mark(text);
-  boost::json::parse_options options;
-  options.max_depth = json_depth_max;
-  options.allow_invalid_utf8 = true; // the caller has checked it
-  boost::json::basic_parser<event_handler> parser{options, listener};
-  boost::json::error_code problem;
-  const auto used = parser.write_some(false, text.data(), text.size(), problem);
-  return !problem && used == text.size();
+  return scalar_scanner{without_utf8_mark(text), listener}.run();
 }
 
 } // namespace troupe::search

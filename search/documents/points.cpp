@@ -110,7 +110,7 @@ private:
 
 void add_points(std::string_view json, std::span<const std::string> fields, std::vector<field_fact>& facts) {
   for (const auto& field : fields)
-    point_collector{without_utf8_mark(json), field, facts}.read(json_depth_max);
+    point_collector{without_utf8_mark(json), field, facts}.read(json_recursion_max);
 }
 
 } // namespace troupe::search

@@ -4,6 +4,7 @@
 // so are saved and reclaimed like other facts.
 
 #include "search/documents/document.hpp"
+#include "search/documents/internal_fields.hpp"
 
 #include <bit>
 #include <cmath>
@@ -37,15 +38,6 @@ struct grid_point {
 private:
   static constexpr std::uint64_t least_normal = std::uint64_t{1} << 52;
 };
-
-/// Begins the names of internal fields. This byte never occurs in UTF-8.
-inline constexpr char points_mark = '\xFF';
-
-/// Returns the name of the internal field for the points in `field`. Its numbers are the points, and it has a
-/// boolean for anything there that is not a valid point.
-inline std::string points_field(std::string_view field) {
-  return points_mark + std::string{field};
-}
 
 /// Appends the facts of points_field() for each of these fields of a JSON value. A point is an object with
 /// degrees in "lat" or "latitude" and in "lng", "lon" or "longitude", a GeoJSON point, or a string "LAT,LNG";

@@ -53,7 +53,7 @@ private:
 
   /// A value of which only members are wanted.
   void copy_inner(std::string_view label, const std::string& inside, std::size_t depth) {
-    if (depth < json_depth_max && (in_.sees('{') || in_.sees('['))) {
+    if (depth < json_recursion_max && (in_.sees('{') || in_.sees('['))) {
       out_ += label;
       copy_container(inside, depth + 1);
       out_ += ',';

@@ -1,7 +1,6 @@
 #include "search/documents/times.hpp"
 
 #include "base/ascii.hpp"
-#include "base/rfc3339.hpp"
 
 #include <algorithm>
 #include <array>
@@ -10,17 +9,36 @@
 
 namespace troupe::search {
 
-std::optional<std::int64_t> time_of(std::string_view text) {
-  const auto microseconds = parse_rfc3339(text);
-  return microseconds ? std::optional{*microseconds / 1000} : std::nullopt;
+namespace {
+
+/// Returns 0 for seconds, up to 3 for nanoseconds.
+std::size_t rank_of_unit(double number) {
+  const auto size = std::abs(number);
+  return size < 1e10 ? 0 : size < 1e14 ? 1 : size < 1e17 ? 2 : 3;
 }
 
+constexpr std::array<double, 4> microseconds_in_unit{1e6, 1e3, 1, 1e-3};
+
+} // namespace
+
 double microseconds_of(double number) {
-  const auto size = std::abs(number);
-  return std::round(size < 1e10   ? number * 1e6
-                    : size < 1e14 ? number * 1e3
-                    : size < 1e17 ? number
-                                  : number / 1e3);
+  const auto rank = rank_of_unit(number);
+  return std::round(rank < 3 ? number * microseconds_in_unit[rank] : number / 1e3);
+}
+
+std::pair<std::string_view, double> unit_of(double number) {
+  constexpr std::array<std::string_view, 4> names{"seconds", "milliseconds", "microseconds", "nanoseconds"};
+  return {names[rank_of_unit(number)], microseconds_in_unit[rank_of_unit(number)]};
+}
+
+void time_units::add(double number) {
+  constexpr double year_2001 = 978'307'200e6;
+  constexpr double year_2100 = 4'102'444'800e6;
+  if (!tells_unit(number)) return;
+  const auto rank = rank_of_unit(number);
+  const auto time = number * microseconds_in_unit[rank];
+  units_ |= static_cast<std::uint8_t>(1U << rank);
+  has_distant_ = has_distant_ || time < year_2001 || time >= year_2100;
 }
 
 std::int64_t time_of(double number) {

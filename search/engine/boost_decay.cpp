@@ -21,8 +21,7 @@ bool has_times(const search_context& c, const std::string& field) {
   const auto column = columns.find(c.inverted().fields().find(field));
   return column &&
          (any_time(column->numbers, is_unix_time) || any_time(column->large_numbers, is_unix_time) ||
-          any_time(column->keywords,
-                   [&](term_id id) { return time_of(columns.keyword(id).view()).has_value(); }));
+          any_time(column->keywords, [&](term_id id) { return columns.keywords().second(id).has_value(); }));
 }
 
 } // namespace

@@ -106,7 +106,7 @@ collection_listing list_collections(const catalog& from, const collections_reque
         work_of(status, asked.token_filter.empty() && covers_prefix(readable, row->settings.prefix)));
     // Somebody who writes these settings back has to know.
     if (!keep_readable_keys(status.settings.rules, asked.token_filter.empty() ? readable : key_ranges{}))
-      status.tag = tag_of(row->settings);
+      status.tag = tag_of(row->settings, asked.level);
     else if (sees_all)
       status.warnings.emplace_back("rules: the keys that you may not read are not shown");
   }

@@ -1,7 +1,6 @@
 #include "search/engine/catalog_matches.hpp"
 
 #include "command/query.hpp"
-#include "search/documents/partial_field.hpp"
 #include "search/engine/catalog_selection.hpp"
 #include "search/engine/change_check.hpp"
 #include "search/engine/change_matches.hpp"
@@ -13,23 +12,8 @@ namespace troupe::search {
 
 namespace {
 
-/// The least of these keys whose value is malformed.
-std::optional<std::string_view> first_partial(const search_context& c, const key_ranges& keys) {
-  query_node marked;
-  marked.tag = query_node::type::has_field;
-  marked.field = partial_field;
-  std::optional<std::string_view> first;
-  if (!c.known().contains(partial_field)) return first;
-  c.index.text->matches(c.matching(marked)).each([&](doc_id d) {
-    c.pacing.spend(50);
-    if (const auto key = c.index.docs.at(d).key; keys.contains(key))
-      first = std::min(key, first.value_or(key));
-  });
-  return first;
-}
-
 /// Returns why the index cannot tell which of these values pass a filter, or nothing if it can.
-std::string gap_in(const catalog& from, const key_ranges::range& keys, workspace& space) {
+std::string gap_in(const catalog& from, const key_ranges::range& keys) {
   const auto& scope = from.settings().scope;
   if (!from.has_text() || !scope.text_values || !scope.json_values)
     return "its [search] settings leave out a type of values";
@@ -46,10 +30,6 @@ std::string gap_in(const catalog& from, const key_ranges::range& keys, workspace
   if (left_out)
     return quoted_key(*left_out) +
            (from.is_synonyms(*left_out) ? " has the synonyms" : " is larger than [search] value_bytes");
-  const search_request nothing;
-  for (const auto& one : select_parts(from, all))
-    if (const auto key = first_partial({one.in->index->indexes(), nothing, nullptr, space}, one.keys))
-      return quoted_key(*key) + " is malformed";
   return {};
 }
 
@@ -75,13 +55,12 @@ search_result list_matches(const catalog& from, const search_request& request, c
   if (!keys) return bad_search("collection", "there is no collection " + quoted_key(request.collection));
   if (keys->ranges().size() != 1)
     return bad_search(scope, "these keys are not in the collection, or not readable");
-  if (auto wrong = unsearched_field_in(request, from.table(), *keys)) return *std::move(wrong);
   if (!is_settled_for(from, *keys))
     return failed_search(search_outcome::not_yet, "the index is being rebuilt");
   auto rest = keys->ranges().front();
   rest.start = std::max(rest.start, *request.matches_from);
   if (!keys->contains(rest.start)) return bad_search("cursor", "it is beyond these keys");
-  if (const auto gap = gap_in(from, rest, space); !gap.empty())
+  if (const auto gap = gap_in(from, rest); !gap.empty())
     return bad_search(scope, "this node does not index all of it: " + gap);
   // Only at the beginning: the change itself may remove the last value that has a field.
   search_result checked;
@@ -91,7 +70,8 @@ search_result list_matches(const catalog& from, const search_request& request, c
       check.add(one.in->index->indexes(), or_null(source_of(from, *one.in, request, readable).readable),
                 one.keys);
     checked = check.verdict();
-    if (checked.code != search_outcome::ok) return checked;
+    checked.now_ms = request.now_ms;
+    if (checked.code != search_outcome::ok || !check.has_matches()) return checked;
   }
   // A page ends where the keys of another engine begin.
   const auto& owner = from.part_around(rest.start);
@@ -104,6 +84,7 @@ search_result list_matches(const catalog& from, const search_request& request, c
   const auto source = source_of(from, owner, request, readable);
   const auto plan = plan_change({source.index->indexes(), request, or_null(source.readable), space});
   if (!plan) return plan.error();
+  if (auto wrong = unsearched_exclusion_in(*plan)) return *std::move(wrong);
   auto out = page_of_matches(*plan, rest);
   out.warnings = std::move(checked.warnings);
   if (goes_on && out.cursor.empty()) out.cursor = border;

@@ -7,7 +7,6 @@
 #include "search/engine/catalog_vectors.hpp"
 #include "search/engine/search_context.hpp"
 #include "search/engine/search_plan.hpp"
-#include "search/engine/unsearched_fields.hpp"
 #include "search/engine/workspace.hpp"
 
 #include <algorithm>
@@ -77,14 +76,15 @@ bool has_passing_values(const search_source& one, workspace& space) {
   return c.scope && c.view()->documents() > 0;
 }
 
-/// Returns whether the key is indexed, and the caller may read its value, whatever the prefix of the search.
-bool is_readable(const catalog& from, const std::string& key, const std::string& token_filter,
+/// Returns whether the key is indexed and has the prefix of the search, and the caller may read its value.
+bool is_readable(const catalog& from, const std::string& key, const search_request& request,
                  const key_ranges* readable, workspace& space) {
+  if (!key.starts_with(request.prefix) || (readable && !readable->contains(key))) return false;
   const auto& owner = from.owner_of(key).index;
-  if (!owner || (readable && !readable->contains(key)) || !owner->revision_of(key)) return false;
-  if (token_filter.empty()) return true;
+  if (!owner || !owner->revision_of(key)) return false;
+  if (request.token_filter.empty()) return true;
   search_request bare;
-  bare.token_filter = token_filter;
+  bare.token_filter = request.token_filter;
   const search_context c{owner->indexes(), bare, readable, space};
   const auto d = c.index.docs.find(key);
   return d && c.scope && c.view()->visible_documents()->contains(*d);
@@ -101,17 +101,18 @@ search_result search_in(const catalog& from, const search_request& request, cons
     return bad_search("include_vectors", "it needs the vector index, which this node does not keep");
   if (request.like && request.vector.empty()) {
     const key_ranges none;
-    const bool is_shown = is_readable(from, *request.like, request.token_filter, readable, used);
+    const bool is_shown = is_readable(from, *request.like, request, readable, used);
     auto vector = vector_like(from, *request.like, is_shown ? readable : &none);
     if (!vector) return bad_search("like", vector.error().detail);
     auto with_vector = request;
     with_vector.vector = *std::move(vector);
     return search_in(from, with_vector, readable, space);
   }
-  const auto is_indexed = [&](const std::string& key) {
-    return is_readable(from, key, request.token_filter, readable, used);
-  };
   const auto* named = from.table().named(request.collection);
+  const auto is_indexed = [&](const std::string& key) {
+    return (!named || key.starts_with(named->settings.prefix)) &&
+           is_readable(from, key, request, readable, used);
+  };
   const bool lacks_vectors =
       request.mode != search_mode::text && is_within_collection_without_vectors(from.table(), request);
   // A list with stray blanks or quotes would look like one without hits.
@@ -134,7 +135,6 @@ search_result search_in(const catalog& from, const search_request& request, cons
     if (auto wrong = problem_with_collection(*named, request.mode == search_mode::semantic))
       return *std::move(wrong);
   if (auto wrong = problem_with_places(request, from.table(), *keys)) return *std::move(wrong);
-  if (auto wrong = unsearched_field_in(request, from.table(), *keys)) return *std::move(wrong);
   auto choice = model_for(from, request, readable);
   if (choice.refusal) return *std::move(choice.refusal);
   if (const auto bytes = request.filter.size();

@@ -2,8 +2,12 @@
 
 #include "base/ascii.hpp"
 #include "command/facet_text.hpp"
+#include "search/documents/internal_fields.hpp"
 #include "search/documents/times.hpp"
+#include "search/engine/doubtful_units.hpp"
+#include "search/engine/matches_within.hpp"
 #include "search/engine/misspelt_comparisons.hpp"
+#include "search/engine/unsearched_fields.hpp"
 #include "search/engine/warnings.hpp"
 #include "search/words/query_parser.hpp"
 #include "search/words/query_scanner.hpp"
@@ -27,12 +31,6 @@ constexpr std::size_t change_warnings_max = 8;
 bool may_be_cut(const query_node& n) {
   const auto is_long = [](const std::string& term) { return term.size() + 4 > term_bytes_max; };
   return matches_words(n) && (is_long(n.text) || std::ranges::any_of(n.terms, is_long));
-}
-
-search_result refusal_for_warning(std::string_view warning) {
-  if (constexpr std::string_view part = "filter: "; warning.starts_with(part))
-    warning.remove_prefix(part.size());
-  return bad_search("filter", std::string{warning});
 }
 
 /// Every refusal of a strict change ends so.
@@ -62,6 +60,42 @@ bool is_placeholder(std::string_view text) {
   return std::ranges::contains(all, text);
 }
 
+bool has_field_of(const known_fields& known, const query_node& n) {
+  return n.tag == query_node::type::has_field ? known.contains_path(n.field) : known.contains(n.field);
+}
+
+/// Returns whether the field, or one around it, is there but has nothing in it: only null, [] or {}.
+bool is_empty_field(std::span<const search_plan> plans, std::string field) {
+  for (;; field.resize(field.rfind('.'))) {
+    if (std::ranges::any_of(plans, [&](auto& p) { return p.known().contains_path(field); })) return false;
+    if (std::ranges::any_of(plans, [&](auto& p) { return p.known().contains_path(shape_field(field)); }))
+      return std::ranges::any_of(plans, [&](auto& p) { return p.known().contains(shape_field(field)); });
+    if (!field.contains('.')) return false;
+  }
+}
+
+/// A patch that adds a field naturally asks for the values that lack it, before any value has it.
+bool asks_for_patched_field(const query_node& node, const search_request& request) {
+  return node.tag == query_node::type::has_field && std::ranges::contains(request.patched_fields, node.field);
+}
+
+/// Returns the least key in the range whose value cannot be read, unless the filter has matched it.
+std::optional<std::string_view> first_spared(const search_plan& p, const slot_set& matches) {
+  if (!p.known().contains(unreadable_field)) return std::nullopt;
+  query_node marked;
+  marked.tag = query_node::type::has_field;
+  marked.field = unreadable_field;
+  auto spared = p.index.text->slots_matching(p.matching(marked));
+  spared.subtract(matches);
+  std::optional<std::string_view> first;
+  spared.each([&](slot_t s) {
+    p.pacing.spend(50);
+    const auto key = p.index.docs.at(p.slots().doc(s)).key;
+    first = std::min(key, first.value_or(key));
+  });
+  return first;
+}
+
 bool joins_conditions(std::string_view word) {
   return is_connective(word) || word == "&" || word == "|";
 }
@@ -89,19 +123,22 @@ or_refusal<search_plan> plan_change(const search_context& c) {
 }
 
 void change_check::add(const engine_indexes& index, const key_ranges* readable, const key_ranges& keys) {
-  // A field that only values outside of the prefix have is no mistake, and gets a warning at most.
-  auto everywhere = request_;
-  everywhere.prefix.clear();
-  auto plan = plan_change({index, everywhere, readable, space_});
+  const auto& own_keys = keys_.emplace_back(keys);
+  auto plan = plan_change({index, request_, &own_keys, space_});
   if (!plan) {
     out_ = plan.error();
     return;
   }
-  mistakes_.add(filter_mistakes(*plan));
-  filter_ = std::move(plan->filter.tree);
-  const search_context range{index, request_, &keys, space_};
-  fields_.push_back(range.known());
-  values_.add(range.inverted(), range.view()->visible());
+  const auto& p = plans_.emplace_back(std::move(*plan));
+  const auto& matches =
+      matches_.emplace_back(matches_within(index, *p.view(), p.words(), *p.filter.tree, keys));
+  has_matches_ = has_matches_ || matches.count() > 0;
+  values_.add(p.inverted(), p.view()->visible());
+  matched_values_.add(p.inverted(), &matches);
+  if (const auto key = first_spared(p, matches))
+    warn("values that cannot be read as JSON are left as they are, such as " + quoted_key(*key));
+  if (const search_request all; !request_.strict)
+    fields_elsewhere_.push_back(search_context{index, all, readable, space_}.known());
 }
 
 void change_check::refuse(std::string why, const query_node& at) {
@@ -116,7 +153,7 @@ void change_check::warn(const std::string& text) {
 }
 
 void change_check::doubt(const std::string& text, const query_node& at) {
-  if (request_.strict && doubt_.code == search_outcome::ok)
+  if (request_.strict && has_matches_ && doubt_.code == search_outcome::ok)
     doubt_ = bad_search("filter", text + unless_meant, at.begin, at.end);
   warn(text);
 }
@@ -162,6 +199,31 @@ void change_check::check_string(const query_node& n, bool excludes) {
   warn(text);
 }
 
+void change_check::check_field(const query_node& n, bool negated) {
+  if (std::ranges::any_of(plans_, [&](const search_plan& p) { return has_field_of(p.known(), n); }) ||
+      is_empty_field(plans_, n.field) || (negated && asks_for_patched_field(n, request_)))
+    return;
+  std::string text;
+  for (const auto& p : plans_)
+    if (auto one = unknown_field(p.known(), n.field); one.size() > text.size()) text = std::move(one);
+  if (!negated || !has_matches_) return warn(text);
+  // The values of one tenant may all lack a field that those of others have.
+  if (std::ranges::none_of(fields_elsewhere_, [&](auto& known) { return has_field_of(known, n); }))
+    refuse(request_.strict && !text.ends_with('?') ? text + ", so it excludes nothing" + unless_meant : text,
+           n);
+  warn(text + (text.ends_with('?') ? "" : ", so it excludes nothing"));
+}
+
+void change_check::check_time(const query_node& n) {
+  if (const auto text = early_unix_times(values_, n.field);
+      !text.empty() && matched_values_.types_of(n.field).number)
+    return refuse(text, n);
+  if (const auto odd = matched_values_.find_number(n.field, is_unlikely_unix_time))
+    doubt("the numbers in " + quoted_key(n.field) + " are compared as Unix times, but " + to_text(*odd) +
+              " is none between 1980 and 2200",
+          n);
+}
+
 void change_check::check_leaves(const query_node& n, bool negated) {
   negated = negated != n.negated;
   // Each string may cost a scan of its field, so the rest of a long list is trusted.
@@ -169,22 +231,10 @@ void change_check::check_leaves(const query_node& n, bool negated) {
     check_leaves(child, negated);
   if (n.tag == query_node::type::keyword)
     check_string(n, negated != (n.op == query_node::comparison::not_equal));
-  if (n.tag == query_node::type::time)
-    if (const auto odd = values_.find_number(n.field, is_unlikely_unix_time))
-      doubt("the numbers in " + quoted_key(n.field) + " are compared as Unix times, but " + to_text(*odd) +
-                " is none between 1980 and 2200",
-            n);
+  if (n.tag == query_node::type::time && !n.continues_list) check_time(n);
   const auto has = values_.types_of(n.field);
   if (matches_words(n) && (n.field.empty() || has.string || has.text)) warn(match_of_words(n));
-  const auto has_field = [&](const known_fields& known) { return known.contains_path(n.field); };
-  if (!n.field.empty() && !n.continues_list && has == field_types{} &&
-      std::ranges::none_of(fields_, has_field) && !(negated && asks_for_patched_field(n, request_))) {
-    const auto text = "none of these values has the field " + quoted_key(n.field);
-    if (negated)
-      doubt(text + ", so it excludes nothing", n);
-    else
-      warn(text);
-  }
+  if (!n.field.empty() && !n.continues_list) check_field(n, negated);
   if (!negated) return;
   if (n.implied && (n.text == "undefined" || n.text == "None"))
     doubt(n.text +
@@ -195,9 +245,12 @@ void change_check::check_leaves(const query_node& n, bool negated) {
 }
 
 search_result change_check::verdict() {
-  if (out_.code != search_outcome::ok || !filter_) return out_;
-  check_leaves(*filter_, false);
-  for (const auto& one : misspelt_comparisons(*filter_, values_, scrutiny::of_change)) {
+  if (out_.code != search_outcome::ok || plans_.empty()) return out_;
+  const auto& filter = plans_.back().filter.tree.value();
+  if (auto wrong = unsearched_field_in(plans_)) return *std::move(wrong);
+  if (auto wrong = doubtful_unit_in("filter", filter, values_)) return *std::move(wrong);
+  check_leaves(filter, false);
+  for (const auto& one : misspelt_comparisons(filter, values_, scrutiny::of_change)) {
     using enum misspelt_comparison::cause;
     if (one.why == quotes || (one.widens && one.why == type))
       refuse(one.text, *one.node);
@@ -207,7 +260,6 @@ search_result change_check::verdict() {
       warn(one.text);
   }
   if (out_.code != search_outcome::ok) return out_;
-  if (const auto common = mistakes_.take(); !common.empty()) return refusal_for_warning(common.front());
   return doubt_.code == search_outcome::ok ? out_ : doubt_;
 }
 

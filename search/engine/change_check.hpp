@@ -4,9 +4,10 @@
 // likely mistake in its filter, because its user sees the result. Here a mistake is refused if it may change
 // other values than were meant, and otherwise it gets a warning.
 
-#include "search/engine/common_warnings.hpp"
 #include "search/engine/stages.hpp"
 #include "search/text/field_values.hpp"
+
+#include <deque>
 
 namespace troupe::search {
 
@@ -21,20 +22,25 @@ or_refusal<search_plan> plan_change(const search_context& c);
 class change_check {
 public:
   change_check(const search_request& request, workspace& space)
-      : request_(request), space_(space), values_(space.pacing()) {}
+      : request_(request), space_(space), values_(space.pacing()), matched_values_(space.pacing()) {}
 
   /// Adds the values of one engine. Call it for each engine that has values in the range of the change;
-  /// `keys` is that engine's share of the range. A field counts as known if any `readable` value of such an
-  /// engine has it, even outside the range. A null `readable` allows all keys. If plan_change() refuses the
-  /// filter, verdict() returns that refusal.
+  /// `keys` is that engine's share of the range. A null `readable` allows all keys. If plan_change() refuses
+  /// the filter, verdict() returns that refusal.
   void add(const engine_indexes& index, const key_ranges* readable, const key_ranges& keys);
   /// Returns a refusal, or a result that has only warnings. Call it after the last add().
   search_result verdict();
+  /// If it is false, nothing can be changed by mistake, and the change has to end without a page.
+  bool has_matches() const { return has_matches_; }
 
 private:
   /// Checks the node and its descendants for likely mistakes. `negated` says that its ancestors negate it. Of
   /// a long list, only the first query_nodes_max entries are checked.
   void check_leaves(const query_node& n, bool negated);
+  /// Refuses or warns of a field that no value in the range has.
+  void check_field(const query_node& n, bool negated);
+  /// Refuses or doubts a comparison with a time, if a match has a number there that hardly is one.
+  void check_time(const query_node& n);
   /// Refuses or warns of a comparison with a string that no value has, if the string looks like a syntax
   /// mistake, such as `colour=red|blue`. `excludes` says that the comparison is meant to exclude values.
   void check_string(const query_node& n, bool excludes);
@@ -45,16 +51,22 @@ private:
   void refuse(std::string why, const query_node& at);
   /// Adds a warning, unless it is a repetition, there are too many, or the filter is already refused.
   void warn(const std::string& text);
-  /// Warns of an exclusion that excludes nothing, and yet may be meant. A strict change is refused for it.
+  /// Warns of an exclusion that excludes nothing, and yet may be meant. A strict change with matches is
+  /// refused for it.
   void doubt(const std::string& text, const query_node& at);
 
   const search_request& request_;
   workspace& space_;
-  common_warnings mistakes_;         ///< keeps the filter_mistakes() that all engines report
-  field_values values_;              ///< the values in the range, of all engines
-  std::vector<known_fields> fields_; ///< the fields in the range, for each engine
-  std::optional<query_node> filter_; ///< as the last engine parsed it; engines differ only in their words
-  search_result out_;                ///< the first refusal, or the warnings so far
+  std::deque<key_ranges> keys_; ///< for each engine
+  /// Of the range, for each engine. Their filters differ only in their words.
+  std::vector<search_plan> plans_;
+  /// For each engine, the fields of all readable values. Only a change that is not strict has them.
+  std::vector<known_fields> fields_elsewhere_;
+  std::deque<slot_set> matches_; ///< for each engine
+  field_values values_;          ///< the values in the range, of all engines
+  field_values matched_values_;
+  bool has_matches_ = false;
+  search_result out_;   ///< the first refusal, or the warnings so far
   search_result doubt_; ///< the refusal of doubt(); used last, because the others have better advice
 };
 

@@ -33,6 +33,9 @@ extracted extract(const document& d, std::span<const std::string> fields, std::s
                   std::span<const std::string> geo, std::span<const std::string> infix) {
   auto content = extract_with_codes(d, fields.empty() ? infix : fields);
   if (!content.facts.empty()) add_points(d.value, geo, content.facts);
+  if (content.is_unreadable)
+    content.facts.push_back(
+        {unreadable_field, field_fact::type::boolean, content.texts.empty() ? 1.0 : 0.0, {}});
   if (!fields.empty())
     std::erase_if(content.texts, [&](const text_part& part) {
       return std::ranges::find(fields, part.field.view()) == fields.end();

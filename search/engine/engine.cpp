@@ -2,7 +2,6 @@
 
 #include "base/fingerprint.hpp"
 #include "command/limits.hpp"
-#include "search/documents/partial_field.hpp"
 #include "search/engine/engine_impl.hpp"
 #include "search/engine/workspace.hpp"
 
@@ -63,7 +62,6 @@ extracted engine_indexes::content_of(const document& d) const {
   auto content = extract(d, settings.searched, settings.html, settings.geo, settings.infix);
   if (settings.use == text_use::ranking || d.value.size() > settings.scope.value_bytes_max)
     content.texts.clear();
-  if (content.is_partial) content.facts.push_back({partial_field, field_fact::type::boolean, 1.0, {}});
   return content;
 }
 

@@ -27,8 +27,7 @@ struct engine_indexes {
   }
 
   /// Returns the texts and facts that the text index takes from a value under `settings`. There are no texts
-  /// if the value is too large for the scope, or the index serves only text_use::ranking. A malformed value
-  /// gets a fact in partial_field.
+  /// if the value is too large for the scope, or the index serves only text_use::ranking.
   extracted content_of(const document& d) const;
 
   engine_settings settings;

@@ -49,7 +49,7 @@ std::string analysis_of_sample(analyzer& words) {
     if (!t.second_term.empty()) print.bytes(t.second_term);
   for (const auto& fact : content.facts)
     print.bytes(std::string{fact.field.view()} + fact.keyword + to_text(fact.number));
-  for (const auto limit : {term_bytes_max, word_bytes_max, keyword_bytes_max, json_depth_max, field_bytes_max,
+  for (const auto limit : {term_bytes_max, word_bytes_max, keyword_bytes_max, field_bytes_max,
                            short_texts::words_max, short_texts::texts_max})
     print.number(limit);
   return print.digits();

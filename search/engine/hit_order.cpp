@@ -18,7 +18,7 @@ void narrow(const search_plan& p, const sort_key& key, std::span<const scored_do
   if (key.field == sort_by_distance)
     return p.filter.places->narrow_by_distance(*p.request.near, key.descending, choice);
   if (!is_score(key) && key.field != sort_by_revision)
-    return narrow_by_field(p.inverted(), p.pacing, key, choice, or_null(p.order.alphabet),
+    return narrow_by_field(p.inverted(), p.pacing, key, choice, p.order.strings_of(key),
                            p.view()->requests());
   if (is_score(key) && scored.empty()) return;
   leading_slots<double> leading{choice.wanted, key.descending};
@@ -73,7 +73,7 @@ sort_value order_value(const ranked_hit& r, const sort_key& key) {
   if (key.field == sort_by_revision)
     return {sort_value::kind::number, static_cast<double>(p.index.docs.at(r.doc).mod_revision.value)};
   if (key.field != sort_by_distance)
-    return sort_value_of(p.inverted(), p.pacing, key, p.slot_of(r.doc), or_null(p.order.alphabet));
+    return sort_value_of(p.inverted(), p.pacing, key, p.slot_of(r.doc), p.order.strings_of(key));
   const auto metres = p.filter.places->distance_of(p.slot_of(r.doc), *p.request.near);
   return metres ? sort_value{sort_value::kind::number, *metres} : sort_value{};
 }
@@ -96,7 +96,7 @@ void choose_first(const search_plan& p, std::size_t level, std::span<const score
 slot_set take_ties(const search_plan& p, const sort_key& key, const sort_value& bound,
                    std::span<const scored_doc> scored, slot_choice& choice) {
   if (!key.field.starts_with('@'))
-    return remove_up_to(p.inverted(), p.pacing, key, bound, choice, or_null(p.order.alphabet),
+    return remove_up_to(p.inverted(), p.pacing, key, bound, choice, p.order.strings_of(key),
                         p.view()->requests());
   slot_set ties(p.slots().end());
   if (is_score(key) && scored.empty()) {
@@ -149,6 +149,15 @@ bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys) {
   return p.index.docs.at(a.doc).key < q.index.docs.at(b.doc).key;
 }
 
+bool follows(ranked_hit hit, std::string_view key, const hit_position& place) {
+  set_order_values(hit);
+  for (std::size_t i = 0; i < place.values.size(); ++i)
+    if (const auto order = compare(hit.order_values[i], place.values[i], hit.plan->order.keys[i].descending);
+        std::is_neq(order))
+      return std::is_gt(order);
+  return key > place.key;
+}
+
 void set_order_values(ranked_hit& r) {
   r.order_values.clear();
   for (const auto& key : r.plan->order.keys)
@@ -184,15 +193,15 @@ hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> list
                     bool one_of_each_group) {
   const bool same_keys =
       std::ranges::all_of(plans, [&](const auto& p) { return p.order.keys == plans.front().order.keys; });
-  const auto follows = [&](auto a, auto b) { return precedes(b.front(), a.front(), same_keys); };
+  const auto is_later = [&](auto a, auto b) { return precedes(b.front(), a.front(), same_keys); };
   std::set<std::uint32_t> groups;
   std::vector<std::span<ranked_hit>> heap;
   for (auto& hits : lists)
     if (!hits.empty()) heap.emplace_back(hits);
-  std::make_heap(heap.begin(), heap.end(), follows);
+  std::make_heap(heap.begin(), heap.end(), is_later);
   hit_list merged;
   while (merged.size() < depth && !heap.empty()) {
-    std::pop_heap(heap.begin(), heap.end(), follows);
+    std::pop_heap(heap.begin(), heap.end(), is_later);
     auto& r = heap.back().front();
     r.plan->pacing.spend(200);
     if (!one_of_each_group || groups.insert(r.group).second) merged.push_back(std::move(r));
@@ -200,7 +209,7 @@ hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> list
     if (heap.back().empty())
       heap.pop_back();
     else
-      std::push_heap(heap.begin(), heap.end(), follows);
+      std::push_heap(heap.begin(), heap.end(), is_later);
   }
   return merged;
 }

@@ -13,6 +13,8 @@ void set_order_values(ranked_hit& r);
 /// the same tie-break; otherwise tie-breaks are ignored. Between text hits of different engines that are
 /// ordered by score, not being ranked_hit::is_partial and needing fewer corrections count before the score.
 bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys = true);
+/// Returns whether a hit that is not pinned would come behind this position, if it had that key.
+bool follows(ranked_hit hit, std::string_view key, const hit_position& place);
 /// Returns the first `depth` of these slots, ordered by the plan's sort keys and then by key. `scored` has
 /// the scores, in the order of their slots; a document that it lacks scores 0. With planned_order::after,
 /// only the slots that follow it count.

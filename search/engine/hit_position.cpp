@@ -2,7 +2,10 @@
 
 #include "base/checksum.hpp"
 #include "command/check_search.hpp"
+#include "command/limits.hpp"
 #include "command/search_archive.hpp"
+#include "search/engine/moved_hits.hpp"
+#include "search/text/field_values.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -59,9 +62,30 @@ std::uint32_t mark_of_words(std::span<const search_plan> plans) {
   return sum;
 }
 
+void choose_numeric_fields(std::span<search_plan> plans) {
+  std::optional<field_values> values;
+  for (auto& p : plans)
+    for (const auto& key : p.order.keys) {
+      if (key.field.starts_with('@')) continue;
+      if (!values) values = visible_values(plans);
+      if (values->has_only_numerals(key.field)) p.order.numeric_fields.push_back(key.field);
+    }
+}
+
+/// The mark of a position is that of its order plus a bit for each key that is sorted by number.
+constexpr std::uint32_t numeric_bits_end = 2U << limits::sort_keys_max;
+
+std::uint32_t numeric_bits_of(const planned_order& order) {
+  std::uint32_t bits = 0;
+  for (std::size_t i = 0; i < order.keys.size(); ++i)
+    bits |= order.strings_of(order.keys[i]).numerals_are_numbers ? 1U << i : 0;
+  return bits;
+}
+
 } // namespace
 
 std::optional<search_result> prepare_pages(const search_request& request, std::span<search_plan> plans) {
+  if (!request.after) choose_numeric_fields(plans);
   if (!request.paged || !is_resumable(request)) return std::nullopt;
   // With different tie-breaks, hits of several engines would have no order in common.
   const bool have_same_keys =
@@ -74,16 +98,19 @@ std::optional<search_result> prepare_pages(const search_request& request, std::s
   std::optional<hit_position> after;
   if (request.after) {
     auto read = decode<hit_position>(request.after->position, "position");
-    if (!read || read->order_mark != mark || read->values.size() != plans.front().order.keys.size())
+    if (!read || read->order_mark - mark >= numeric_bits_end ||
+        read->values.size() != plans.front().order.keys.size())
       return failed_search(search_outcome::cursor_gone,
                            "the order of the results has changed, or what their words stand for");
     after = *std::move(read);
   }
   for (auto& p : plans) {
-    p.order.mark = mark;
+    for (std::size_t i = 0; after && i < p.order.keys.size(); ++i)
+      if (((after->order_mark - mark) >> i & 1) != 0) p.order.numeric_fields.push_back(p.order.keys[i].field);
+    p.order.mark = mark + numeric_bits_of(p.order);
     p.order.after = after;
   }
-  return std::nullopt;
+  return check_moves(plans);
 }
 
 std::string position_of(const ranked_hit& hit) {

@@ -6,9 +6,11 @@
 
 namespace troupe::search {
 
-/// Prepares the plans of a paged search that is_resumable(), and does nothing for others. All plans get the
-/// same sort keys, and the position of search_request::after. Returns a refusal if that position is of
-/// another order, as after a change of a collection's tie-break, or of another reading of the typed words.
+/// Makes the plans of one search agree on their order: a field is sorted by number if all its strings in
+/// their views are numerals. In a paged search that is_resumable(), they also get the same sort keys, and the
+/// position of search_request::after, whose first page has decided about the numerals. Returns a refusal if
+/// that position is of another order, as after a change of a collection's tie-break, or of another reading of
+/// the typed words. Otherwise it returns what check_moves() does.
 std::optional<search_result> prepare_pages(const search_request& request, std::span<search_plan> plans);
 
 /// Returns search_hit::position. Precondition: planned_order::mark is set.

@@ -43,7 +43,7 @@ void align_requests(const search_request& request, std::span<search_source> sour
   const auto alphabet = request.collation.empty() ? common_collation(sources) : request.collation;
   for (auto& one : sources) {
     one.request.collation = alphabet;
-    one.request.fill_before_filter = request.fill_before_filter || !request.fill;
+    one.request.fill_before_filter = fills_by_default(request);
     one.request.offset = 0;
     one.request.limit = request.offset + request.limit;
   }

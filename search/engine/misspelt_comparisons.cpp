@@ -1,17 +1,15 @@
 #include "search/engine/misspelt_comparisons.hpp"
 
 #include "base/ascii.hpp"
-#include "base/rfc3339.hpp"
 #include "base/utf8.hpp"
 #include "command/check_search.hpp"
 #include "command/facet_text.hpp"
 #include "command/key_ranges.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/text/columns/fact_comparison.hpp"
 #include "search/words/query_scanner.hpp"
 
 #include <unicode/uchar.h>
-
-#include <array>
 
 namespace troupe::search {
 
@@ -45,8 +43,7 @@ facet_value compared_operand(const query_node& n) {
 }
 
 std::string comparison_with(const query_node& n, const facet_value& operand) {
-  constexpr std::array signs{"=", "!=", "<", "<=", ">", ">="};
-  return filter_text(n.field, operand, signs.at(static_cast<std::size_t>(n.op)));
+  return filter_text(n.field, operand, spelling_of(n.op));
 }
 
 std::string listed_types(const field_types& has) {
@@ -104,6 +101,7 @@ private:
     if (((n.tag == kind::number || n.tag == kind::time) && has.number) ||
         (n.tag == kind::boolean && has.boolean))
       return true;
+    if (n.tag == kind::number && compares_order(n)) return values_.has_numbers(n.field);
     // A search that has to give up does not know that there is no such string.
     const auto has_string_that = [&](const auto& fits) {
       auto left = strings_max();
@@ -111,7 +109,7 @@ private:
           .has_value();
     };
     if (n.tag == kind::time && compares_order(n))
-      return has_string_that([](std::string_view text) { return parse_rfc3339(text).has_value(); });
+      return has_string_that([](std::string_view text) { return time_of_string(text).has_value(); });
     if (n.op == sign::not_equal && n.tag != kind::keyword && has.string)
       return has_string_that(
           [&](std::string_view text) { return text == n.text || differs_from_string(n, text); });
@@ -145,7 +143,7 @@ private:
   }
 
   bool has_any_time(const std::string& field) const {
-    const auto is_time = [](std::string_view text) { return parse_rfc3339(text).has_value(); };
+    const auto is_time = [](std::string_view text) { return time_of_string(text).has_value(); };
     return values_.find_string(field, strings_max(), is_time).has_value();
   }
 
@@ -154,12 +152,12 @@ private:
   bool has_mostly_times(const query_node& n) const {
     constexpr std::size_t examined_strings_max = 16;
     const auto is_month = [](std::string_view text) {
-      return text.size() == 7 && parse_rfc3339(std::string{text} + "-01");
+      return text.size() == 7 && time_of_string(std::string{text} + "-01");
     };
     const bool by_month = is_month(n.text);
     int lead_of_times = 0;
     values_.find_string(n.field, examined_strings_max, [&](std::string_view text) {
-      lead_of_times += parse_rfc3339(text) && !(by_month && is_month(text.substr(0, 7))) ? 1 : -1;
+      lead_of_times += time_of_string(text) && !(by_month && is_month(text.substr(0, 7))) ? 1 : -1;
       return false;
     });
     return lead_of_times > 0;

@@ -98,7 +98,7 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   const bool has_parts = words.size() > 1 && typed.has_content_words();
   const bool is_filled = has_parts && finds(all, fill_of(c.request));
   // In a hybrid search the words of a partial match count for its score, even where they make no hit.
-  out.needs_all_words = is_filled && c.wants_vectors() && (!c.request.fill || c.request.fill_before_filter);
+  out.needs_all_words = is_filled && c.wants_vectors() && fills_by_default(c.request);
   if (!has_parts || (is_filled && !out.needs_all_words)) {
     out.tree = pair_of(type::preferred, std::move(all), std::move(wholes));
     std::ranges::copy(optional_words, std::back_inserter(out.tree->children));
@@ -228,8 +228,7 @@ planned_filter plan_keys(const search_context& c) {
 /// Returns whether only the matches of the query need to be filtered, and the query does not depend on the
 /// filter.
 bool filters_only_matches(const search_context& c) {
-  return c.request.mode == search_mode::text && c.index.rules.empty() &&
-         (!c.request.fill || c.request.fill_before_filter);
+  return c.request.mode == search_mode::text && c.index.rules.empty() && fills_by_default(c.request);
 }
 
 /// `out` is what plan_keys() has returned.

@@ -5,6 +5,7 @@
 #include "search/engine/hit_highlights.hpp"
 #include "search/engine/hit_passages.hpp"
 #include "search/engine/hit_position.hpp"
+#include "search/engine/moved_hits.hpp"
 #include "search/engine/stages.hpp"
 #include "search/engine/warnings.hpp"
 
@@ -91,6 +92,7 @@ search_result present(std::span<const search_plan> plans, ranked_result ranked, 
       if (plans.size() == 1 || out.warnings.size() < merged_warnings_max)
         out.warnings.push_back(std::move(warning));
   }
+  out.rewritten = rewritten_matches(plans);
   auto of_comparisons = comparison_warnings(plans, out.total == 0);
   if (!of_comparisons) return of_comparisons.error();
   std::ranges::move(*of_comparisons, std::back_inserter(out.warnings));

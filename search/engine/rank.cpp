@@ -1,11 +1,14 @@
 // Chooses the hits of each engine, merges them, and counts the matches of all.
 
+#include "command/facet_options.hpp"
 #include "search/engine/common_warnings.hpp"
+#include "search/engine/doubtful_units.hpp"
 #include "search/engine/facet_query.hpp"
 #include "search/engine/fused_hits.hpp"
 #include "search/engine/hit_groups.hpp"
 #include "search/engine/hit_order.hpp"
 #include "search/engine/stages.hpp"
+#include "search/engine/unsearched_fields.hpp"
 #include "search/engine/warnings.hpp"
 
 #include <algorithm>
@@ -90,6 +93,8 @@ struct engine_hits {
   // These two are set if needs_all_matches().
   std::optional<slot_set> found = {};
   hit_finder first = {};
+  /// `found` without the values that only fill the page; none: all of it.
+  std::optional<slot_set> complete = {};
 };
 
 bool needs_all_matches(const search_plan& p) {
@@ -109,6 +114,17 @@ engine_hits rank_among(const search_plan& p, const slot_set& found, const slot_s
   return {.hits = std::move(hits), .total = found.count(), .found = found, .first = std::move(first)};
 }
 
+/// Sets engine_hits::complete. `by_meaning` has the values that are found whatever their words.
+engine_hits with_complete_matches(const search_plan& p, engine_hits out, slot_set by_meaning) {
+  if (!p.query.all_words || p.request.facets.empty() || !fills_by_default(p.request)) return out;
+  by_meaning.unite(p.slots_matching(*p.query.all_words));
+  for (const auto d : p.filter.pinned)
+    by_meaning.insert(p.slot_of(d));
+  by_meaning.intersect(*out.found);
+  if (by_meaning.count() < out.found->count()) out.complete = std::move(by_meaning);
+  return out;
+}
+
 engine_hits rank_by_words(const search_plan& p) {
   if (!needs_all_matches(p)) {
     engine_hits out;
@@ -118,10 +134,11 @@ engine_hits rank_by_words(const search_plan& p) {
   auto found = p.slots_matching(*p.query.tree);
   for (const auto d : p.filter.pinned)
     found.insert(p.slot_of(d));
-  return rank_among(p, found, found, [&p](const slot_set& among, std::size_t depth) {
+  const auto first = [&p](const slot_set& among, std::size_t depth) {
     std::uint64_t total = 0;
     return first_matches(p, &among, depth, total);
-  });
+  };
+  return with_complete_matches(p, rank_among(p, found, found, first), slot_set(p.slots().end()));
 }
 
 /// Where only the similarity counts. Needs no text index.
@@ -144,12 +161,14 @@ engine_hits rank_by_similarity(const search_plan& p, nearest_values near) {
 engine_hits rank_by_fusion(const search_plan& p, const meaning_scale& scale, nearest_values near) {
   const auto fused = std::make_shared<const fused_hits>(p, scale, std::move(near));
   const auto& similar = fused->near.similar;
-  auto found = similar ? slots_of(*similar, p.slots(), p.pacing) : fused->with_vector;
-  if (p.query.needs_words) found.clear();
+  auto by_meaning = similar ? slots_of(*similar, p.slots(), p.pacing) : fused->with_vector;
+  if (p.query.needs_words) by_meaning.clear();
+  auto found = by_meaning;
   found.unite(fused->by_words);
   auto reachable = found;
   if (fused->near.is_cut && p.order.asked.empty()) reachable.unite(fused->with_vector);
-  return rank_among(p, found, reachable, std::bind_front(&fused_hits::first, fused));
+  return with_complete_matches(p, rank_among(p, found, reachable, std::bind_front(&fused_hits::first, fused)),
+                               std::move(by_meaning));
 }
 
 or_refusal<engine_hits> rank_by_meaning(const search_plan& p, const meaning_scale& scale) {
@@ -178,15 +197,31 @@ void mark_partial_matches(const search_plan& p, engine_hits& found) {
     };
 }
 
-result<void> add_facets(std::span<const search_plan> plans, std::span<counted_slots> matches,
-                        search_result& out) {
+/// No statistic has the values that only fill the page. The entries of a facet without any count them.
+result<facet_counts> count_without_filling(std::span<const engine_hits> all,
+                                           std::span<const counted_slots> matches, pace pacing,
+                                           const facet_request& facet) {
+  if (std::ranges::none_of(all, [](const engine_hits& one) { return one.complete.has_value(); }))
+    return count_facet(matches, pacing, facet);
+  std::vector<counted_slots> complete{matches.begin(), matches.end()};
+  for (std::size_t i = 0; i < all.size(); ++i)
+    if (all[i].complete) complete[i].among = &*all[i].complete;
+  auto summed = count_facet(complete, pacing, facet);
+  if (!summed || !summarised_fields(facet).empty()) return summed;
+  auto counted = count_facet(matches, pacing, facet);
+  if (counted) counted->numbers = std::move(summed->numbers);
+  return counted;
+}
+
+result<void> add_facets(std::span<const search_plan> plans, std::span<const engine_hits> all,
+                        std::span<counted_slots> matches, search_result& out) {
   for (const auto& facet : plans.front().request.facets) {
     for (std::size_t i = 0; i < plans.size(); ++i) {
       matches[i].is_listed = nullptr;
       if (!facet.query.empty())
         matches[i].is_listed = facet_query{facet.query, plans[i].words(), plans[i].pacing};
     }
-    auto counts = count_facet(matches, plans.front().pacing, facet);
+    auto counts = count_without_filling(all, matches, plans.front().pacing, facet);
     if (!counts) return counts.error();
     out.facets.push_back(std::move(counts->entries));
     if (!counts->no_time.empty())
@@ -217,7 +252,7 @@ result<void> count_together(std::span<const search_plan> plans, std::span<engine
       all[i].hits = first_of_groups(own, own.found, 1, page_end(request));
     }
   }
-  auto counted = add_facets(plans, matches, out.summary);
+  auto counted = add_facets(plans, all, matches, out.summary);
   if (!request.group_size) out.grouped.clear();
   return counted;
 }
@@ -226,6 +261,8 @@ result<void> count_together(std::span<const search_plan> plans, std::span<engine
 
 or_refusal<ranked_result> rank(std::span<const search_plan> plans) {
   const auto& request = plans.front().request;
+  if (auto wrong = unsearched_field_in(plans)) return *std::move(wrong);
+  if (auto wrong = doubtful_unit_in(plans)) return *std::move(wrong);
   // A boost may lift a partial match above a complete one.
   const bool marks_partial =
       plans.size() > 1 && request.mode == search_mode::text &&

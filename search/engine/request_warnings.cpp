@@ -1,8 +1,8 @@
 // Warnings about names in a search that were probably meant otherwise.
 
-#include "base/rfc3339.hpp"
 #include "base/utf8.hpp"
 #include "command/facet_options.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/engine/misspelt_comparisons.hpp"
 #include "search/engine/warnings.hpp"
 #include "search/words/query_scanner.hpp"
@@ -20,10 +20,6 @@ std::string shown(std::string_view name) {
   return '"' + std::string{cut_utf8(name, field_bytes_max)} + '"';
 }
 
-bool has_negation(const query_node& tree) {
-  return find_node(tree, [](const query_node& n) { return n.negated; }) != nullptr;
-}
-
 class warning_list {
 public:
   explicit warning_list(known_fields known) : known_(known) {}
@@ -31,10 +27,7 @@ public:
   /// `or_inside`: a field inside it would do.
   void check_field(std::string_view part, const std::string& name, bool or_inside = false) {
     if (!is_first(part, name) || (or_inside ? known_.contains_path(name) : known_.contains(name))) return;
-    auto text = std::string{part} + ": no value has the field " + shown(name);
-    if (const auto meant = known_.nearest(name); !meant.empty())
-      text += "; did you mean " + shown(meant) + "?";
-    out_.push_back(std::move(text));
+    out_.push_back(std::string{part} + ": " + unknown_field(known_, name));
   }
 
   /// A node that matches everything stands for a boost by its field.
@@ -50,27 +43,14 @@ public:
       check_fields(part, child);
   }
 
-  /// Does the same, but passes over an alternative such as `cc=x` in `from=x OR cc=x`. An unknown field
-  /// there can only make the filter match fewer values.
-  void check_needed_fields(const query_node& tree, const search_request& request) {
-    if (tree.negated && asks_for_patched_field(tree, request)) return;
-    if (tree.negated || tree.children.empty()) return check_fields("filter", tree);
-    const bool has_known_alternative =
-        tree.tag == query_node::type::any_of &&
-        std::ranges::any_of(tree.children, [&](const query_node& one) { return knows_fields_of(one); });
-    for (const auto& child : tree.children)
-      if (!has_known_alternative || has_negation(child)) check_needed_fields(child, request);
-  }
-
   /// `colour="red|blue"`, `name="Spi*"` and `year<now`. finds(node): whether a readable value matches.
   template <class Finds>
-  void check_conditions(const query_node& tree, const field_values& values, const Finds& finds,
-                        bool with_strings) {
+  void check_conditions(const query_node& tree, const field_values& values, const Finds& finds) {
     for (const auto& child : tree.children)
-      check_conditions(child, values, finds, with_strings);
+      check_conditions(child, values, finds);
     if (tree.tag == query_node::type::time) check_unix_times("filter", tree.field, values);
     const auto advice = tree.tag == query_node::type::keyword ? advice_for_string(tree.text) : "";
-    if (advice.empty() || !with_strings) return;
+    if (advice.empty()) return;
     auto equal = tree;
     equal.op = query_node::comparison::equal;
     equal.negated = false;
@@ -79,19 +59,16 @@ public:
                      shown(tree.field) + "; " + std::string{advice});
   }
 
-  /// `year<now-1y` holds for 2024 and for 20240601, which are seconds of 1970.
   void check_unix_times(const std::string& part, const std::string& field, const field_values& values) {
-    if (!values.find_number(field, [](double one) { return one > 1e8; }) &&
-        values.find_number(field, [](double one) { return one > 0; }) && is_first("time", field))
-      out_.push_back(part + ": the numbers in " + shown(field) +
-                     " are compared as Unix times, and all are before 1974");
+    if (const auto text = early_unix_times(values, field); !text.empty() && is_first("time", field))
+      out_.push_back(part + ": " + text);
   }
 
   /// Buckets and statistics pass over the values of other types.
   void check_facet(const facet_request& facet, field_values& values) {
     check_field("facets", facet.field);
     const auto lacks_numbers = [&](const std::string& field) {
-      return values.has_field(field) && !values.types_of(field).number;
+      return values.has_field(field) && !values.has_numbers(field);
     };
     for (const auto& field : summarised_fields(facet)) {
       check_field("facets", field);
@@ -105,8 +82,10 @@ public:
     else
       check_strings_among_numbers(facet.field, values);
     constexpr std::size_t strings_max = 4'096;
-    const auto is_time = [](std::string_view text) { return parse_rfc3339(text).has_value(); };
-    if (lacks_numbers(facet.field) && !(by_time && values.find_string(facet.field, strings_max, is_time)))
+    const auto is_time = [](std::string_view text) { return time_of_string(text).has_value(); };
+    if (by_time ? values.has_field(facet.field) && !values.types_of(facet.field).number &&
+                      !values.find_string(facet.field, strings_max, is_time)
+                : lacks_numbers(facet.field))
       add("facets: " + shown(facet.field) + " has no " + (by_time ? "times such as 2024-06-01" : "numbers") +
           " for buckets");
   }
@@ -116,16 +95,13 @@ public:
 
 private:
   void check_strings_among_numbers(const std::string& field, field_values& values) {
-    if (const auto has = values.types_of(field); !has.number || !has.string) return;
-    const auto string = values.find_string(field, 2, [](std::string_view text) { return !text.empty(); });
+    if (!values.has_numbers(field) || !values.types_of(field).string || values.has_only_numerals(field))
+      return;
+    const auto string = values.find_string(
+        field, SIZE_MAX, [](std::string_view text) { return !text.empty() && !number_of_string(text); });
     if (string && is_first("strings", field))
       add("facets: strings in " + shown(field) + " such as " + shown(*string) +
           " are no numbers, and are left out");
-  }
-
-  bool knows_fields_of(const query_node& tree) const {
-    return (tree.field.empty() || known_.contains_path(tree.field)) &&
-           std::ranges::all_of(tree.children, [&](const query_node& one) { return knows_fields_of(one); });
   }
 
   bool is_first(std::string_view part, std::string_view name) {
@@ -140,20 +116,25 @@ private:
   std::vector<std::string> out_;
 };
 
-void check_filter_syntax(const search_plan& p, warning_list& list, bool with_strings) {
-  field_values values{p.pacing};
-  values.add(p.inverted(), p.view()->visible());
-  list.check_conditions(
-      *p.filter.tree, values,
-      [&](const query_node& wanted) { return p.index.text->matches_at_least(p.matching(wanted), 1); },
-      with_strings);
+void check_filter_syntax(const search_plan& p, warning_list& list) {
+  list.check_conditions(*p.filter.tree, visible_values({&p, 1}), [&](const query_node& wanted) {
+    return p.index.text->matches_at_least(p.matching(wanted), 1);
+  });
 }
 
 } // namespace
 
-bool asks_for_patched_field(const query_node& node, const search_request& request) {
-  return node.tag == query_node::type::has_field &&
-         std::ranges::count(request.patched_fields, node.field) > 0;
+std::string unknown_field(const known_fields& known, const std::string& name) {
+  const auto meant = known.nearest(name);
+  return "no value has the field " + shown(name) +
+         (meant.empty() ? "" : "; did you mean " + shown(meant) + "?");
+}
+
+std::string early_unix_times(const field_values& values, const std::string& field) {
+  if (values.find_number(field, [](double one) { return one > 1e8; }) ||
+      !values.find_number(field, [](double one) { return one > 0; }))
+    return {};
+  return "the numbers in " + shown(field) + " are compared as Unix times, and all are before 1974";
 }
 
 std::string_view advice_for_string(std::string_view text) {
@@ -164,26 +145,18 @@ std::string_view advice_for_string(std::string_view text) {
   return query_scanner{text, 0}.at_quote() ? "its quotation mark is not closed" : "";
 }
 
-std::vector<std::string> filter_mistakes(const search_plan& p) {
-  warning_list list{p.known()};
-  list.check_needed_fields(p.filter.tree.value(), p.request);
-  check_filter_syntax(p, list, false);
-  return list.take();
-}
-
 or_refusal<std::vector<std::string>> comparison_warnings(std::span<const search_plan> plans,
                                                          bool found_nothing) {
   const auto& first = plans.front();
-  const bool has_query =
-      first.wants_text() && first.query.tree && first.request.syntax == search_syntax::query;
-  if (!first.filter.tree && !has_query) return std::vector<std::string>{};
+  const auto conditions = first.conditions();
+  if (std::ranges::all_of(conditions, [](const auto& one) { return one.second == nullptr; }))
+    return std::vector<std::string>{};
   field_values values{first.pacing};
   for (const auto& p : plans)
     values.add(p.inverted(), p.filter.unfiltered ? &*p.filter.unfiltered : p.view()->visible());
   std::vector<std::string> out;
   const auto depth = found_nothing ? scrutiny::of_empty_search : scrutiny::of_search_with_hits;
-  for (const auto& [part, tree] : {std::pair{"filter", first.filter.tree ? &*first.filter.tree : nullptr},
-                                   std::pair{"q", has_query ? &*first.query.tree : nullptr}}) {
+  for (const auto& [part, tree] : conditions) {
     if (tree == nullptr) continue;
     for (const auto& one : misspelt_comparisons(*tree, values, depth)) {
       if (one.why == misspelt_comparison::cause::order)
@@ -201,8 +174,7 @@ std::vector<std::string> request_warnings(const search_plan& p) {
   for (const auto& key : p.order.asked)
     if (!key.field.starts_with('@')) list.check_field("sort", key.field);
   if (!request.facets.empty()) {
-    field_values values{p.pacing};
-    values.add(p.inverted(), p.view()->visible());
+    auto values = visible_values({&p, 1});
     for (const auto& facet : request.facets)
       list.check_facet(facet, values);
   }
@@ -222,7 +194,7 @@ std::vector<std::string> request_warnings(const search_plan& p) {
   }
   if (!p.order.has_scores() && !request.boosts.empty())
     list.add("boost: it has no effect unless sort has @score");
-  if (p.filter.tree) check_filter_syntax(p, list, true);
+  if (p.filter.tree) check_filter_syntax(p, list);
   return list.take();
 }
 

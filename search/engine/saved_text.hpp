@@ -12,7 +12,7 @@
 namespace troupe::search {
 
 /// The version changes with the layout, and with any rule that changes what is indexed of a value.
-inline constexpr block_file_kind saved_text_file{"troupeTX", 2};
+inline constexpr block_file_kind saved_text_file{"troupeTX", 3};
 
 /// Where the file comes from.
 struct saved_text_origin {

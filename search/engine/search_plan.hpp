@@ -5,9 +5,11 @@
 #include "search/engine/boost_decay.hpp"
 #include "search/text/columns/collation.hpp"
 #include "search/text/columns/field_counts.hpp"
+#include "search/text/columns/field_order.hpp"
 #include "search/text/columns/field_places.hpp"
 #include "search/text/columns/score_boosts.hpp"
 #include "search/text/columns/sort_value.hpp"
+#include "search/text/field_values.hpp"
 
 namespace troupe::search {
 
@@ -53,7 +55,7 @@ struct planned_filter {
   /// ones. By default `fill` ignores the filter, or filtering by a facet value would find more than the facet
   /// has counted.
   const slot_set* counted_for_fill(const search_request& request) const {
-    return !request.fill || request.fill_before_filter ? or_null(unfiltered) : passing();
+    return fills_by_default(request) ? or_null(unfiltered) : passing();
   }
 };
 
@@ -71,10 +73,14 @@ struct planned_order {
   /// `asked`.
   std::vector<sort_key> keys;
   std::optional<collation> alphabet; ///< orders strings; none: the default order
-  // prepare_pages() sets these two.
-  std::optional<std::uint32_t> mark; ///< differs between orders; none: hits get no positions
-  std::optional<hit_position> after; ///< only what follows it is a hit
+  // prepare_pages() sets these three.
+  std::vector<std::string> numeric_fields; ///< those whose numerals are sorted as numbers
+  std::optional<std::uint32_t> mark;       ///< differs between orders; none: hits get no positions
+  std::optional<hit_position> after;       ///< only what follows it is a hit
 
+  string_order strings_of(const sort_key& key) const {
+    return {or_null(alphabet), std::ranges::contains(numeric_fields, key.field)};
+  }
   /// Returns whether the order depends on scores, so that they have to be computed.
   bool has_scores() const {
     return asked.empty() || std::ranges::count(asked, sort_by_score, &sort_key::field) > 0;
@@ -106,11 +112,25 @@ struct search_plan : search_context {
     if (!wants_vectors()) ask.boosts = or_null(boosts.factors);
     return ask;
   }
+  /// Returns the filter, and the query if it is in the query language, each with the name of its parameter. A
+  /// tree that the search lacks is null.
+  std::array<std::pair<const char*, const query_node*>, 2> conditions() const {
+    const bool has_query = wants_text() && request.syntax == search_syntax::query;
+    return {{{"filter", or_null(filter.tree)}, {"q", has_query ? or_null(query.tree) : nullptr}}};
+  }
   /// Returns the documents that pass the filter and match `wanted` in the searched fields.
   slot_set slots_matching(const query_node& wanted) const {
     return index.text->slots_matching(matching_in_fields(wanted, filter.passing()));
   }
 };
+
+/// Returns the values that the plans of one search can see, whatever its query and its filter find.
+inline field_values visible_values(std::span<const search_plan> plans) {
+  field_values values{plans.front().pacing};
+  for (const auto& p : plans)
+    if (p.index.text) values.add(p.inverted(), p.view()->visible());
+  return values;
+}
 
 /// A hit before its answer is built. Scores and ranks are as in search_explanation.
 struct ranked_hit {

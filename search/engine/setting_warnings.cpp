@@ -20,7 +20,7 @@ std::string remedy_for_field(const known_fields& known, const std::string& name)
 
 /// Calls check(part, field) for the fields in which the tree looks for words.
 void check_word_fields(std::string_view part, const query_node& tree, const auto& check) {
-  if (matches_words(tree) && !tree.field.empty()) check(part, tree.field);
+  if (matches_words(tree) && !tree.field.empty() && !tree.implied) check(part, tree.field);
   for (const auto& child : tree.children)
     check_word_fields(part, child, check);
 }
@@ -82,6 +82,8 @@ std::vector<std::string> collection_warnings(const search_plan& p, bool found_no
   if (has_words && request.syntax == search_syntax::plain)
     for (const auto& field : names_before_colons(request.query))
       check_searched("q", field);
+  for (const auto& [part, tree] : p.conditions())
+    if (tree != nullptr) check_word_fields(part, *tree, check_searched);
   for (const auto& boost : p.boosts.asked)
     check_word_fields("boost", boost, check_searched);
   for (const auto& field : p.fields)

@@ -38,8 +38,9 @@ or_refusal<search_plan> prepare(search_context context);
 /// prepare(). With search_request::fill, so many are needed.
 void prefer_complete_matches(std::span<search_plan> plans);
 
-/// Finds, scores, orders and counts the hits of all plans together, up to the end of the page. Refuses only a
-/// query vector that the vector index rejects, and a facet that cannot be counted. Precondition: `plans` is
+/// Finds, scores, orders and counts the hits of all plans together, up to the end of the page. Refuses a
+/// query vector that the vector index rejects, a facet that cannot be counted, words in a field that is not
+/// searched, and Unix times of a doubtful unit. Precondition: `plans` is
 /// not empty.
 or_refusal<ranked_result> rank(std::span<const search_plan> plans);
 

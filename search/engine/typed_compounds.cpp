@@ -48,6 +48,11 @@ bool may_be_inner_joint(std::string_view whole, std::string_view first, std::str
   return first.size() > 1 && (is_open || second.size() > 1);
 }
 
+/// Returns whether a number may have been stored in groups, as a phone number is.
+bool may_be_grouped(std::string_view spelling) {
+  return spelling.size() > grouped_digits_min && std::ranges::all_of(spelling, ascii::is_digit);
+}
+
 bool begins_many_documents(const index_view& view, std::string_view beginning) {
   std::uint64_t documents = 0;
   return view.any_completion(beginning, [&](term_id w) {
@@ -165,15 +170,21 @@ void typed_query::find_splits(std::string_view spelling, bool is_open, split& so
   };
   if (!so_far.terms.empty() && is_open && may_end(true) && has_beginning(rest))
     out.emplace_back(so_far).beginning = rest;
+  const auto may_be_next = [&](std::string_view part, std::string_view behind) {
+    if (!behind.empty() && (so_far.terms.size() + 1 == compound_parts_max || (behind.front() & 0xC0) == 0x80))
+      return false;
+    if (behind.empty() && so_far.terms.empty()) return false;
+    if (may_be_grouped(spelling)) return part.size() > 1;
+    if (behind.empty()) return may_end(false);
+    return before.empty()
+               ? may_be_inner_joint(spelling, part, behind, is_open) || may_be_compound(part, behind, is_open)
+               : may_be_inner_joint(spelling, part, behind, is_open) &&
+                     may_be_inner_joint(spelling, before, part, false);
+  };
   for (std::size_t size = 1; size <= rest.size() && ++split_steps_ <= split_steps_max; ++size) {
     const bool is_last = size == rest.size();
     const auto part = rest.substr(0, size);
-    if (is_last ? so_far.terms.empty() || !may_end(false)
-                : so_far.terms.size() + 1 == compound_parts_max || (rest[size] & 0xC0) == 0x80 ||
-                      !(may_be_inner_joint(spelling, part, rest.substr(size), is_open) ||
-                        (before.empty() && may_be_compound(part, rest.substr(size), is_open))) ||
-                      (!before.empty() && !may_be_inner_joint(spelling, before, part, false)))
-      continue;
+    if (!may_be_next(part, rest.substr(size))) continue;
     view_->pacing().spend(300);
     auto term = analyzer_.stem(part);
     if (!index_.contains(term, view_)) continue;
@@ -192,6 +203,7 @@ void typed_query::find_splits(std::string_view spelling, bool is_open, split& so
 void typed_query::split_compound(word& w) {
   const std::string_view spelling = w.spelling;
   const bool has_word = has_term_of(w.node);
+  if (has_word && may_be_grouped(spelling)) return; // It is an id.
   std::size_t parts = 0;
   each_part(name_of(w), [&](std::size_t, std::size_t) { ++parts; });
   if (parts > 1 && !has_word) return; // split_names() finds them in any order

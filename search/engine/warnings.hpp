@@ -10,13 +10,11 @@ namespace troupe::search {
 /// Returns warnings about unknown fields, boosts without effect and likely syntax mistakes in the request. A
 /// search in several engines reports only those that all of them give. Precondition: there is a text index.
 std::vector<std::string> request_warnings(const search_plan& p);
-/// Returns those of request_warnings() that show the filter to be wrong whichever values it compares: it
-/// needs an unknown field, or takes years for Unix times. Precondition:
-/// the plan has a filter.
-std::vector<std::string> filter_mistakes(const search_plan& p);
-/// Returns whether the node is `has:` for a field that the change sets. A patch that adds a field naturally
-/// asks for the values that lack it, before any value has it.
-bool asks_for_patched_field(const query_node& node, const search_request& request);
+/// Returns the sentence that no value has this field, with the one that may be meant.
+std::string unknown_field(const known_fields& known, const std::string& name);
+/// Returns a sentence if all numbers of the field would be Unix times of the early 1970s, and otherwise an
+/// empty text. `year<now-1y` holds for 2024 and for 20240601.
+std::string early_unix_times(const field_values& values, const std::string& field);
 
 /// Returns advice for a compared string that looks like the syntax of another query language, such as
 /// `red|blue` or `Spi*`, or that begins with a quotation mark. Returns an empty text for other strings.

@@ -27,8 +27,11 @@ result<watch_filters::filter> watch_filters::parse(std::string text) {
   return made;
 }
 
-result<void> watch_filters::check_fields(std::string_view text, const key_ranges::range& keys) const {
-  if (const auto wrong = unsearched_field_in_filter(text, collections_, key_ranges::union_of({keys})))
+result<void> watch_filters::check_fields(std::string_view text, const key_ranges::range& keys) {
+  if (collections_.empty() || !text.contains(':')) return {};
+  const auto tree = in_language({}).parse(text);
+  if (!tree) return tree.error();
+  if (const auto wrong = unsearched_field_in(*tree, collections_, keys))
     return error{errc::invalid_argument, wrong->detail};
   return {};
 }

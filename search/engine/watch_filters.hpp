@@ -24,9 +24,8 @@ public:
   bool use(const collection_table& collections);
   /// Parses a filter in the node's language. Fails as value_filter::parse() does.
   result<filter> parse(std::string text);
-  /// Fails if the filter looks for words in a field that a collection with some of these keys does not
-  /// search.
-  result<void> check_fields(std::string_view text, const key_ranges::range& keys) const;
+  /// Fails as parse() does, or for words in a field that is not searched (unsearched_fields.hpp).
+  result<void> check_fields(std::string_view text, const key_ranges::range& keys);
   /// Returns whether the value passes the filter, with the language and fields of its collection. Parses the
   /// filter for that language on first use, and stores the tree in `wanted`. If that fails, the tree for the
   /// node's language is used. The analysis of a recent value is reused for one with the same key and mod

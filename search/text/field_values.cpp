@@ -1,10 +1,39 @@
 #include "search/text/field_values.hpp"
 
+#include "search/documents/scalars.hpp"
+#include "search/text/columns/number_columns.hpp"
 #include "search/text/matching/filter_plan.hpp"
 
 #include <absl/container/flat_hash_set.h>
 
 namespace troupe::search {
+
+namespace {
+
+/// Returns whether one of the documents has a keyword in the field that is no numeral.
+bool has_other_keyword(const inverted_index& index, const slot_set* among, std::string_view field,
+                       pace pacing) {
+  const number_columns columns{index, field};
+  if (!columns.stored) return false;
+  const auto& keywords = columns.stored->keywords;
+  const auto& table = index.slots();
+  if (!columns.numerals || keywords.repeats || (among != nullptr && among->is_list()))
+    return any_among(keywords, table, pacing, among, [&](slot_t, term_id id) {
+      pacing.spend(50);
+      return !number_of_string(index.columns().keyword(id).view());
+    });
+  // Each document has one keyword at most, so no text has to be read.
+  const auto every_fact = [](auto chunk) { return all_bits(chunk.size()); };
+  slot_set others(table.end()), with_numeral(table.end());
+  insert_chosen(keywords, table, pacing, others, every_fact);
+  insert_chosen(columns.numerals->numbers, table, pacing, with_numeral, every_fact);
+  insert_chosen(columns.numerals->large_numbers, table, pacing, with_numeral, every_fact);
+  others.subtract(with_numeral);
+  among != nullptr ? others.intersect(*among) : others.keep_live(table);
+  return others.count() > 0;
+}
+
+} // namespace
 
 field_types types_of_field(const inverted_index& index, const slot_set* among, std::string_view field,
                            pace pacing, field_types known) {
@@ -26,6 +55,20 @@ field_types field_values::types_of(const std::string& field) {
   for (const auto& from : sources_)
     out = types_of_field(*from.index, from.among, field, pacing_, out);
   return known_types_[field] = out;
+}
+
+bool field_values::has_numbers(const std::string& field) {
+  return types_of(field).number || types_of(numerals_field(field)).number;
+}
+
+bool field_values::has_only_numerals(const std::string& field) {
+  if (!types_of(numerals_field(field)).number || types_of(field).text) return false;
+  const auto [known, is_new] = only_numerals_.try_emplace(field);
+  if (is_new)
+    known->second = std::ranges::none_of(sources_, [&](const source& from) {
+      return has_other_keyword(*from.index, from.among, field, pacing_);
+    });
+  return known->second;
 }
 
 bool field_values::has_string(const std::string& field, std::string_view text) const {
@@ -78,6 +121,27 @@ std::optional<json_number> field_values::find_number(const std::string& field, b
     if (column && (has_one(column->numbers) || has_one(column->large_numbers))) break;
   }
   return found;
+}
+
+std::optional<std::pair<json_number, json_number>>
+field_values::numbers_of_doubtful_unit(const std::string& field) const {
+  for (const auto& from : sources_) {
+    const auto column = from.column(field);
+    if (!column || !column->units.are_in_doubt()) continue;
+    time_units units;
+    std::optional<json_number> first, other;
+    const auto raises_doubt = [&](slot_t, json_number number) {
+      units.add(number.nearest);
+      if (!time_units::tells_unit(number.nearest)) return false;
+      first = first.value_or(number);
+      if (unit_of(number.nearest) != unit_of(first->nearest)) other = number;
+      return units.are_in_doubt();
+    };
+    if (any_among(column->numbers, from.index->slots(), pacing_, from.among, raises_doubt) ||
+        any_among(column->large_numbers, from.index->slots(), pacing_, from.among, raises_doubt))
+      return std::pair{first.value(), other.value()};
+  }
+  return std::nullopt;
 }
 
 } // namespace troupe::search

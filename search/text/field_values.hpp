@@ -27,6 +27,8 @@ public:
   /// Returns whether any of the documents has a number, a boolean or a string in exactly this field. Null and
   /// objects do not count.
   bool has_field(const std::string& field) { return types_of(field) != field_types{}; }
+  /// Returns whether any of the documents has a number or a numeral in the field.
+  bool has_numbers(const std::string& field);
   /// Returns whether any of the documents has exactly this string in the field.
   bool has_string(const std::string& field, std::string_view text) const;
   /// Returns the first string of the field for which `fits` holds, or nothing. Gives up, and returns nothing,
@@ -36,6 +38,11 @@ public:
                                          const std::function<bool(std::string_view)>& fits) const;
   /// Returns the first number of the field for which `fits` holds, or nothing.
   std::optional<json_number> find_number(const std::string& field, bool (*fits)(double)) const;
+  /// If the unit of the field's Unix times is in doubt in one index (time_units), returns two numbers with
+  /// the sizes of different units.
+  std::optional<std::pair<json_number, json_number>> numbers_of_doubtful_unit(const std::string& field) const;
+  /// Returns whether the field has strings, and all of them are numerals.
+  bool has_only_numerals(const std::string& field);
 
 private:
   struct source {
@@ -47,7 +54,8 @@ private:
 
   pace pacing_;
   std::vector<source> sources_;
-  typed_fields known_types_; ///< the cache of types_of()
+  typed_fields known_types_;                  ///< the cache of types_of()
+  std::map<std::string, bool> only_numerals_; ///< the cache of has_only_numerals()
 };
 
 } // namespace troupe::search

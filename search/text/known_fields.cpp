@@ -2,7 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "command/key_ranges.hpp"
-#include "search/documents/points.hpp"
+#include "search/documents/internal_fields.hpp"
 #include "search/text/field_values.hpp"
 #include "search/words/edit_distance.hpp"
 
@@ -39,14 +39,14 @@ field_types known_fields::types_of(std::string_view name) const {
 }
 
 std::string known_fields::problem_of_boosted(const std::string& name) const {
-  if (!contains(name) || types_of(name).number) return {};
+  if (!contains(name) || types_of(name).number || types_of(numerals_field(name)).number) return {};
   return "no value has a number in " + quoted_key(name) + "; write a condition, such as in_stock=true^2";
 }
 
 typed_fields known_fields::list(std::size_t most) const {
   std::set<std::pair<std::ptrdiff_t, std::string_view>> first;
   index_.fields().each([&](std::string_view name, field_number f) {
-    if (name.empty() || name.front() == points_mark || !is_visible(f)) return;
+    if (name.empty() || name.front() == internal_mark || !is_visible(f)) return;
     first.emplace(std::ranges::count(name, '.'), name);
     if (first.size() > most) first.erase(std::prev(first.end()));
   });
@@ -66,7 +66,7 @@ std::string known_fields::nearest(std::string_view name) const {
     unsigned distance = ascii::equal_ignoring_case(other, name) ? 0 : distances.to(other);
     if (distance > edits_max) distance = is_nested_with(other, name) ? nested : nested + 1;
     if (std::pair{distance, other} >= std::pair{least, best} || other.empty() ||
-        other.front() == points_mark || !is_visible(f))
+        other.front() == internal_mark || !is_visible(f))
       return;
     least = distance;
     best = other;

@@ -1,7 +1,7 @@
 #include "search/words/ambiguities.hpp"
 
 #include "command/facet_text.hpp"
-#include "search/words/query_leaf.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/words/query_scanner.hpp"
 
 #include <absl/strings/str_split.h>

@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
+#include "search/words/ascii_forms.hpp"
 #include "search/words/english_plurals.hpp"
 #include "search/words/language_folding.hpp"
 #include "search/words/stem_cache.hpp"
@@ -282,10 +283,9 @@ struct analyzer::impl {
   /// `with_terms` false: with the parts of words instead. All that most words need is inlined here, and the
   /// rest is marked so that it is not.
   template <bool with_terms>
-  [[gnu::flatten]] void read(std::string_view text, std::vector<token>& out) {
+  [[gnu::flatten]] void read_words(std::string_view text, std::vector<token>& out) {
     out.clear();
     arena.clear();
-    text = text.substr(0, std::numeric_limits<std::uint32_t>::max());
     word_range range;
     folded_word folded;
     std::uint32_t position = 0;
@@ -314,6 +314,17 @@ struct analyzer::impl {
         });
       }
       ++position;
+    }
+  }
+
+  template <bool with_terms>
+  void read(std::string_view text, std::vector<token>& out) {
+    const ascii_forms plain{text.substr(0, std::numeric_limits<std::uint32_t>::max())};
+    read_words<with_terms>(plain.text(), out);
+    if (!plain.differs()) return;
+    for (auto& one : out) {
+      one.begin = plain.source_offset(one.begin);
+      one.end = plain.source_offset(one.end);
     }
   }
 };
@@ -368,6 +379,8 @@ void analyzer::analyze_query(std::string_view text, std::vector<token>& out) {
 }
 
 std::string analyzer::fold(std::string_view word) {
+  const ascii_forms plain{word};
+  word = plain.text();
   word_range only, second;
   if (!find_word_with_signs(word, 0, only) || find_word(word, only.end, second)) return {};
   folded_word folded;

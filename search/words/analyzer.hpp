@@ -1,6 +1,6 @@
 #pragma once
 
-// Turns text into terms: words by Unicode's default word boundaries (UAX #29, see
+// Turns text into terms: ascii_forms, words by Unicode's default word boundaries (UAX #29, see
 // search/words/word_break.hpp), NFKC and case folding by ICU with a fast path for ASCII, Snowball stemming by
 // libstemmer, and optional stop words.
 

@@ -1,10 +1,10 @@
 #include "search/words/conditions.hpp"
 
 #include "base/ascii.hpp"
-#include "base/rfc3339.hpp"
 #include "base/utf8.hpp"
 #include "command/limits.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/words/condition_writer.hpp"
 #include "search/words/foreign_syntax.hpp"
 #include "search/words/query_scanner.hpp"
@@ -25,7 +25,7 @@ bool is_bare(const lexeme& value) {
 
 /// Whether `<` compares with it.
 bool is_ordered(const lexeme& value) {
-  return ((is_bare(value) || value.loose) && is_json_number(value.text)) || parse_rfc3339(value.text) ||
+  return ((is_bare(value) || value.loose) && is_json_number(value.text)) || time_of_string(value.text) ||
          is_relative_time(value);
 }
 

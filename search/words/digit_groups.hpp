@@ -20,9 +20,11 @@ struct grouped_number {
   std::string digits; ///< without the separators
 };
 
-/// Returns the numbers in a text that have several groups, and a count of digits within those bounds. One
-/// space or one mark such as . , - / separates groups. A run with spaces counts as a whole, and so does each
-/// piece between its spaces: "704.123.58 2" yields 704123582 and 70412358, but "7041 2358 2" only 704123582.
+/// Returns the numbers in a text that have several groups, and a count of digits within those bounds, in the
+/// order of their beginnings. Groups are separated by one mark such as . , - /, by one space, or more loosely
+/// as in "(202) 555" and "030 / 123". A run counts as a whole, and so does each piece between its widest
+/// gaps: "704.123.58 2" yields 704123582 and 70412358, but "7041 2358 2" only 704123582. After a plus sign,
+/// it also counts without its first group, which is the code of a country.
 std::vector<grouped_number> grouped_numbers(std::string_view text);
 
 /// Returns the digits of a text that consists only of several such groups of digits, however many digits they

@@ -1,13 +1,12 @@
 #include "search/words/query_leaf.hpp"
 
 #include "base/ascii.hpp"
-#include "base/rfc3339.hpp"
 #include "search/documents/canonical_text.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/documents/times.hpp"
 #include "search/words/word_break.hpp"
 
-#include <limits>
 #include <utility>
 
 namespace troupe::search {
@@ -107,15 +106,6 @@ leaf relative_time_leaf(query_node node, const lexeme& value, std::optional<std:
 
 } // namespace
 
-bool keeps_its_digits(std::string_view number) {
-  std::string digits{number.substr(0, number.find_first_of("eE"))};
-  std::erase_if(digits, [](char c) { return !ascii::is_digit(c); });
-  digits.erase(0, digits.find_first_not_of('0'));
-  digits.erase(digits.find_last_not_of('0') + 1);
-  return digits.size() <= std::numeric_limits<double>::max_digits10 ||
-         to_text(parse_json_number(number).value()) == number;
-}
-
 leaf word_leaf(const lexeme& word, std::string_view field, analyzer& words) {
   const std::string_view text = word.text;
   if (text == "*" && field.empty()) return make_node(type::everything, word, {});
@@ -168,16 +158,13 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
   const bool ordered = node.op != comparison::equal && node.op != comparison::not_equal;
   const bool bare = value.tag == lexeme::type::word || value.loose;
   if (bare && is_json_number(value.text)) {
-    // A whole number stays exact, also where it is written as 9007199254740993.0.
-    const std::string_view text = value.text;
-    const auto last_digit = text.find_last_not_of('0');
-    const bool has_zero_fraction = last_digit != std::string_view::npos && text[last_digit] == '.';
-    const auto number = parse_json_number(has_zero_fraction ? text.substr(0, last_digit) : text);
+    const auto number = number_of_string(value.text);
     // The digits of a long code in quotation marks are no rounded number.
     const bool may_be_code = !ordered && (node.quoted || value.implied);
     if (number && (!may_be_code || keeps_its_digits(value.text))) {
       node.tag = type::number;
       node.number = *number;
+      if (!keeps_its_digits(value.text)) node.number.beyond = 0; // as stored numbers are rounded
       if (!ordered) node.text = value.text;
       return node;
     }
@@ -186,7 +173,9 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
                          (ordered ? "" : " A string goes into quotation marks."),
                      value.begin, value.end);
   }
-  if (const auto time = bare || ordered ? parse_rfc3339(value.text) : std::nullopt) {
+  // "infinity" is a word too, and as that it equals the same strings.
+  const bool may_be_time = value.text.ends_with("infinity") ? bare && ordered : bare || ordered;
+  if (const auto time = may_be_time ? time_of_string(value.text) : std::nullopt) {
     node.tag = type::time;
     node.number = static_cast<double>(*time);
     node.text = value.text; // it may be finer than a microsecond

@@ -26,10 +26,6 @@ query_node phrase_leaf(const lexeme& quoted, std::string_view field, analyzer& w
 /// Makes `node` a word, or a phrase if there are several terms. Precondition: `terms` is not empty.
 void set_terms(query_node& node, std::span<const token> terms);
 
-/// Returns whether a number is an integer of 64 bits, or has no more significant digits than programs print
-/// of a double. Precondition: parse_json_number() accepts it.
-bool keeps_its_digits(std::string_view number);
-
 /// `field op value`; the value is a lexeme of type word or quoted.
 leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& value,
                      std::optional<std::int64_t> now_ms);

@@ -1,8 +1,8 @@
 #include "search/words/query_scanner.hpp"
 
 #include "base/ascii.hpp"
-#include "base/rfc3339.hpp"
 #include "base/utf8.hpp"
+#include "search/documents/scalars.hpp"
 
 #include <algorithm>
 #include <unicode/uchar.h>
@@ -162,7 +162,7 @@ std::optional<lexeme> query_scanner::value(std::string_view stops) {
   }
   // Other marks than " are text if they have no partner: 'til
   const auto begin = ahead.at_;
-  const auto is_time = [&] { return parse_rfc3339(text_.substr(begin, ahead.at_ - begin)).has_value(); };
+  const auto is_time = [&] { return time_of_string(text_.substr(begin, ahead.at_ - begin)).has_value(); };
   ahead.skip_bare(stops);
   if (ahead.at_ == begin) return std::nullopt;
   at_ = ahead.at_;

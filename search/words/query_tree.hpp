@@ -5,6 +5,7 @@
 
 #include "base/json_number.hpp"
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -71,6 +72,11 @@ struct query_node {
   /// A comparison whose value has no quotation marks keeps the text after its sign, beyond that value.
   std::string written = {};
 };
+
+inline const char* spelling_of(query_node::comparison op) {
+  constexpr std::array signs{"=", "!=", "<", "<=", ">", ">="};
+  return signs.at(static_cast<std::size_t>(op));
+}
 
 /// Whether it is a word, a phrase, or the beginning or a variant of a word.
 inline bool matches_words(const query_node& node) {

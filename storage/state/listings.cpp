@@ -91,4 +91,17 @@ query_result list_versions(const key_space& keys, const versions_query& q) {
   return page;
 }
 
+std::size_t add_former_versions(const key_space& keys, std::string_view key, revision_t first,
+                                revision_t last, std::vector<key_value>& out) {
+  const auto full = out.size() + former_versions_max - 1;
+  std::size_t visited = 0;
+  for (const auto* v = keys.versions_of(key); v; v = v->older, ++visited) {
+    const bool oldest = v->mod_revision <= std::max(first, keys.oldest_readable());
+    if (!v->tombstone() && v->mod_revision <= last && (oldest || out.size() < full))
+      out.push_back(as_key_value(key, *v));
+    if (oldest) break;
+  }
+  return visited;
+}
+
 } // namespace troupe::storage

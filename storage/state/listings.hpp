@@ -22,4 +22,13 @@ query_result list_directories(const key_space& keys, const directory_query& q,
 /// watchers or snapshots are left out, so that all nodes answer alike.
 query_result list_versions(const key_space& keys, const versions_query& q);
 
+/// The most versions of one key that add_former_versions() adds.
+inline constexpr std::size_t former_versions_max = 64;
+
+/// Adds the values that a key has had from the revision `first` to `last`, as far as the history has them,
+/// and the newest first. Of too many it adds the newest and the oldest. Returns how many versions it has
+/// visited.
+std::size_t add_former_versions(const key_space& keys, std::string_view key, revision_t first,
+                                revision_t last, std::vector<key_value>& out);
+
 } // namespace troupe::storage

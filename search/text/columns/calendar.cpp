@@ -1,10 +1,17 @@
 #include "search/text/columns/calendar.hpp"
 
-#include "base/assert.hpp"
+#include "base/rfc3339.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <unicode/basictz.h>
-#include <unicode/tztrans.h>
+
+#include <algorithm>
+
+/// libstdc++ asks this function where tzdata is. That of conda-forge would look only beside itself.
+namespace __gnu_cxx { // NOLINT(bugprone-reserved-identifier)
+const char* zoneinfo_dir_override() {
+  return "/usr/share/zoneinfo";
+}
+} // namespace __gnu_cxx
 
 namespace troupe::search {
 
@@ -12,13 +19,12 @@ namespace {
 
 namespace chrono = std::chrono;
 
-template <class Time>
-UDate icu_date(Time t) {
-  return static_cast<UDate>(chrono::floor<chrono::milliseconds>(t.time_since_epoch()).count());
-}
-
-calendar::time time_of_transition(const icu::TimeZoneTransition& change) {
-  return calendar::time{chrono::milliseconds{static_cast<std::int64_t>(change.getTime())}};
+/// The library lists all changes of the clocks up to the time that it is asked for. They repeat themselves
+/// after 400 years, so this returns by how many days a later time is moved back.
+chrono::days cycles_beyond_rules(chrono::days since_1970) {
+  constexpr chrono::days cycle{146'097};
+  constexpr auto first = chrono::sys_days{chrono::year{2100} / 1 / 1}.time_since_epoch();
+  return since_1970 < first ? chrono::days{} : (since_1970 - first) / cycle * cycle;
 }
 
 /// Returns the first day of the period that comes `shift` periods after that of this day. Precondition: the
@@ -36,51 +42,45 @@ chrono::local_days first_day(chrono::local_days day, time_unit unit, int shift) 
 
 std::optional<calendar> calendar::of_zone(std::string_view name) {
   if (name.empty() || name == "UTC" || name == "GMT") return calendar{};
-  const bool is_offset = name.starts_with('+') || name.starts_with('-');
-  if (!is_offset && !name.contains('/')) return std::nullopt;
-  const auto id = (is_offset ? "GMT" : "") + std::string{name};
-  const std::shared_ptr<const icu::TimeZone> zone{
-      icu::TimeZone::createTimeZone(icu::UnicodeString::fromUTF8(id))};
   calendar made;
-  made.zone_ = std::dynamic_pointer_cast<const icu::BasicTimeZone>(zone);
-  if (icu::UnicodeString found; !made.zone_ || zone->getID(found) == UCAL_UNKNOWN_ZONE_ID)
-    return std::nullopt;
+  if (name.starts_with('+') || name.starts_with('-')) {
+    const auto midnight = parse_rfc3339(absl::StrCat("1970-01-01T00:00GMT", std::string{name}));
+    if (!midnight) return std::nullopt;
+    made.fixed_offset_ = chrono::seconds{-*midnight / 1'000'000};
+    return made;
+  }
+  const auto& all = chrono::get_tzdb();
+  const bool is_known = std::ranges::binary_search(all.zones, name, {}, &chrono::time_zone::name) ||
+                        std::ranges::binary_search(all.links, name, {}, &chrono::time_zone_link::name);
+  if (!is_known || !name.contains('/')) return std::nullopt;
+  made.zone_ = all.locate_zone(name);
   return made;
 }
 
-chrono::milliseconds calendar::offset_at(time t) const {
-  std::int32_t standard = 0;
-  std::int32_t saving = 0;
-  auto status = U_ZERO_ERROR;
-  if (zone_) zone_->getOffset(icu_date(t), static_cast<UBool>(false), standard, saving, status);
-  TROUPE_ASSERT(U_SUCCESS(status), "a zone has an offset at each time");
-  return chrono::milliseconds{standard + saving};
+chrono::sys_info calendar::rules_at(time t) const {
+  if (zone_ == nullptr)
+    return {chrono::sys_seconds::min(), chrono::sys_seconds::max(), fixed_offset_, {}, {}};
+  const auto shift = cycles_beyond_rules(chrono::floor<chrono::days>(t.time_since_epoch()));
+  auto rules = zone_->get_info(t - shift);
+  rules.begin += shift;
+  rules.end += shift;
+  return rules;
 }
 
 calendar::time calendar::start_of(chrono::local_days day) const {
-  std::int32_t standard = 0;
-  std::int32_t saving = 0;
-  auto status = U_ZERO_ERROR;
-  // The former offset gives the end of a gap that skips midnight, and the first of two midnights.
-  if (zone_)
-    zone_->getOffsetFromLocal(icu_date(day), UCAL_TZ_LOCAL_FORMER, UCAL_TZ_LOCAL_FORMER, standard, saving,
-                              status);
-  TROUPE_ASSERT(U_SUCCESS(status), "a zone has an offset on each day");
-  return time{day.time_since_epoch() - chrono::milliseconds{standard + saving}};
+  if (zone_ == nullptr) return time{day.time_since_epoch() - fixed_offset_};
+  const auto shift = cycles_beyond_rules(day.time_since_epoch());
+  // This gives the end of a gap that skips midnight, and the first of two midnights.
+  return zone_->to_sys(day - shift, chrono::choose::earliest) + shift;
 }
 
 calendar::period calendar::hour_around(time t) const {
-  const auto offset = offset_at(t);
-  const time from = chrono::floor<chrono::hours>(t + offset) - offset;
+  const auto rules = rules_at(t);
+  const time from = chrono::floor<chrono::hours>(t + rules.offset) - rules.offset;
   period hour{from, from + chrono::hours{1}};
   // Some zones move their clocks by half an hour, or in the middle of an hour.
-  icu::TimeZoneTransition change;
-  if (offset_at(hour.from) != offset &&
-      zone_->getPreviousTransition(icu_date(t), static_cast<UBool>(true), change) != 0)
-    hour.from = time_of_transition(change);
-  if (offset_at(hour.to) != offset &&
-      zone_->getNextTransition(icu_date(t), static_cast<UBool>(false), change) != 0)
-    hour.to = time_of_transition(change);
+  if (offset_at(hour.from) != rules.offset) hour.from = rules.begin;
+  if (offset_at(hour.to) != rules.offset) hour.to = rules.end;
   return hour;
 }
 

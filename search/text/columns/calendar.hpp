@@ -4,18 +4,11 @@
 
 #include "command/facet_options.hpp"
 
-#include <unicode/uversion.h>
-
 #include <chrono>
-#include <memory>
-
-U_NAMESPACE_BEGIN
-class BasicTimeZone;
-U_NAMESPACE_END
 
 namespace troupe::search {
 
-/// One thread at a time may use it.
+/// The rules are those of the system's tzdata, or without it those that the C++ library brings.
 class calendar {
 public:
   using time = std::chrono::sys_time<std::chrono::microseconds>;
@@ -37,14 +30,17 @@ public:
   /// Returns a time of whole seconds in RFC 3339, with the offset that the zone has then.
   std::string text_of(time t) const;
   /// Returns how far the zone is ahead of UTC at that time.
-  std::chrono::milliseconds offset_at(time t) const;
+  std::chrono::seconds offset_at(time t) const { return rules_at(t).offset; }
 
 private:
+  /// Returns the stretch around a time in which the clocks do not change.
+  std::chrono::sys_info rules_at(time t) const;
   /// Returns the first moment of a day.
   time start_of(std::chrono::local_days day) const;
   period hour_around(time t) const;
 
-  std::shared_ptr<const icu::BasicTimeZone> zone_; ///< null: UTC
+  const std::chrono::time_zone* zone_ = nullptr; ///< null: the offset is fixed
+  std::chrono::seconds fixed_offset_{};
 };
 
 } // namespace troupe::search

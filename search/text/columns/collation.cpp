@@ -1,6 +1,6 @@
 #include "search/text/columns/collation.hpp"
 
-#include "base/rfc3339.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/text/columns/sort_value.hpp"
 
 #include <algorithm>
@@ -45,7 +45,8 @@ std::optional<collation> collation::of_language(std::string_view tag) {
 }
 
 std::string collation::key_of(std::string_view text) const {
-  if (parse_rfc3339(text)) return time_key_mark + value_of_string(text).text;
+  // As a word, "infinity" follows all times too.
+  if (time_of_string(text) && text != "infinity") return time_key_mark + value_of_string(text).text;
   const auto unicode = icu::UnicodeString::fromUTF8(piece_of(text));
   std::string key(3 * text.size() + 16, text_key_mark);
   for (bool fitted = false; !fitted;) {
@@ -58,7 +59,7 @@ std::string collation::key_of(std::string_view text) const {
 }
 
 bool collation::may_reach(std::string_view text, std::string_view key, bool descending) const {
-  if (key.front() == time_key_mark || parse_rfc3339(text)) return true;
+  if (key.front() == time_key_mark || time_of_string(text)) return true;
   UErrorCode status = U_ZERO_ERROR;
   const auto order =
       impl_->collator->compareUTF8(piece_of(text), piece_of(key.substr(key.find('\0') + 1)), status);

@@ -19,8 +19,8 @@ public:
   /// language, or the tag is malformed.
   static std::optional<collation> of_language(std::string_view tag);
 
-  /// Returns a sort key: comparing such keys bytewise orders their strings. Strings that parse_rfc3339()
-  /// accepts come first, in the order of their instants, and strings that the language takes for equal are
+  /// Returns a sort key: comparing such keys bytewise orders their strings. Strings that are
+  /// times come first, in the order of their instants, and strings that the language takes for equal are
   /// ordered by their bytes.
   std::string key_of(std::string_view text) const;
   /// Returns false only if `text` comes after the string with this sort key, in the given direction. True

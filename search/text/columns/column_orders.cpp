@@ -1,6 +1,6 @@
 #include "search/text/columns/column_orders.hpp"
 
-#include "base/rfc3339.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/documents/times.hpp"
 #include "search/text/columns/field_columns.hpp"
 
@@ -17,7 +17,7 @@ value_order::key order_key(const field_columns& columns, const field_columns::co
                            const order_name& name, std::size_t at) {
   if (name.of == order_name::type::keywords) {
     if (!name.by_time) return c.keywords.values[at];
-    const auto time = parse_rfc3339(columns.keyword(c.keywords.values[at]).view());
+    const auto time = time_of_string(columns.keyword(c.keywords.values[at]).view());
     return time ? value_order::key_of_time(static_cast<double>(*time)) : 0;
   }
   const auto number =

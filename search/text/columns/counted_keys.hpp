@@ -150,7 +150,6 @@ public:
   counted_field(std::span<const counted_slots> all, pace pacing, std::string_view name)
       : all_(all), pacing_(pacing), name_(name) {
     std::size_t with_field = 0;
-    bool has_keywords = false;
     bool has_others = false;
     for (const auto& one : all) {
       const auto& c = columns_.emplace_back(one.index->columns().find(one.index->fields().find(name)));
@@ -158,15 +157,16 @@ public:
       ++with_field;
       // One fact stands for all long strings of a document.
       may_repeat_ = may_repeat_ || c->may_repeat() || !c->long_strings.slots.empty();
-      has_keywords = has_keywords || !c->keywords.slots.empty();
+      has_keywords_ = has_keywords_ || !c->keywords.slots.empty();
       has_others = has_others || c->size() > c->keywords.slots.size() + c->long_strings.slots.size();
     }
     is_shared_ = with_field > 1;
-    is_mixed_ = has_keywords && has_others;
+    is_mixed_ = has_keywords_ && has_others;
   }
 
   /// Returns null if the index at this place lacks the field.
   const field_columns::column* column(std::size_t place) const { return columns_[place].get(); }
+  bool has_keywords() const { return has_keywords_; }
   /// Returns whether a keyword may spell a number or a boolean that the field has too.
   bool is_mixed() const { return is_mixed_; }
   /// Returns whether a document may have several facts in the field.
@@ -220,6 +220,7 @@ private:
   std::string_view name_;
   std::vector<std::shared_ptr<const field_columns::column>> columns_; ///< in the order of `all_`
   bool is_shared_ = false;
+  bool has_keywords_ = false;
   bool is_mixed_ = false;
   bool may_repeat_ = false;
   std::vector<recent_key> recent_; ///< Keywords repeat, and reading one takes longer than looking it up.

@@ -44,7 +44,6 @@ std::size_t gather_numbers(const column_of<T>& column, const slot_table& table,
 template <class T, class SummaryOf>
 void add_numbers_of_column(const column_of<T>& column, const slot_table& table, pace pacing,
                            std::span<const entry_member> members, SummaryOf summary_of) {
-  if (column.values.empty()) return;
   if (column.repeats) {
     // A document with many entries and many numbers must not take the time of their product.
     for (const auto same : members | std::views::chunk_by([](auto a, auto b) { return a.slot == b.slot; })) {
@@ -80,18 +79,16 @@ entry_summaries::entry_summaries(std::span<const counted_slots> all, pace pacing
   for (auto& name : asked.fields) {
     auto& field = fields_.emplace_back(std::move(name));
     for (const auto& one : all)
-      field.columns.push_back(one.index->columns().find(one.index->fields().find(field.name)));
+      field.columns.emplace_back(*one.index, field.name);
   }
 }
 
 template <class SummaryOf>
 void entry_summaries::add_numbers(const summarised_field& field, std::size_t place,
                                   std::span<const entry_member> members, SummaryOf summary_of) const {
-  if (const auto& c = field.columns[place]) {
-    const auto& table = all_[place].index->slots();
-    add_numbers_of_column(c->numbers, table, pacing_, members, summary_of);
-    add_numbers_of_column(c->large_numbers, table, pacing_, members, summary_of);
-  }
+  field.columns[place].each([&](const auto& numbers) {
+    add_numbers_of_column(numbers, all_[place].index->slots(), pacing_, members, summary_of);
+  });
 }
 
 void entry_summaries::add(std::size_t place, std::span<const entry_member> members, std::uint32_t entries) {
@@ -154,15 +151,15 @@ std::vector<number_summary> entry_summaries::of(std::string_view name,
 bool entry_summaries::has_several_of_both(std::string_view name) const {
   const auto& field = field_named(name);
   bool found = false;
-  for (std::size_t place = 0; place < all_.size(); ++place) {
-    const auto& c = field.columns[place];
-    if (!c || !c->numbers.repeats) continue;
-    each_among(c->numbers, all_[place].index->slots(), pacing_, *all_[place].among, 50,
-               [&, last = slot_t{UINT32_MAX}](slot_t s, double) mutable {
-                 if (!found && std::exchange(last, s) == s)
-                   found = std::ranges::equal_range(kept_[place], s, {}, &entry_member::slot).size() > 1;
-               });
-  }
+  for (std::size_t place = 0; place < all_.size(); ++place)
+    field.columns[place].each([&](const auto& numbers) {
+      if (!numbers.repeats) return;
+      each_among(numbers, all_[place].index->slots(), pacing_, *all_[place].among, 50,
+                 [&, last = slot_t{UINT32_MAX}](slot_t s, auto /*value*/) mutable {
+                   if (!found && std::exchange(last, s) == s)
+                     found = std::ranges::equal_range(kept_[place], s, {}, &entry_member::slot).size() > 1;
+                 });
+    });
   return found;
 }
 

@@ -3,8 +3,8 @@
 // Summarises, for each entry of a facet, the numbers that its documents have in other fields. Only the
 // sources of count_facet() include this header.
 
-#include "search/text/columns/field_columns.hpp"
 #include "search/text/columns/field_counts.hpp"
+#include "search/text/columns/number_columns.hpp"
 #include "search/text/columns/number_summary.hpp"
 
 namespace troupe::search {
@@ -44,8 +44,7 @@ public:
 private:
   struct summarised_field {
     std::string name;
-    std::vector<std::shared_ptr<const field_columns::column>>
-        columns;                            ///< in the order of `all_`; may be null
+    std::vector<number_columns> columns;    ///< in the order of `all_`
     std::vector<number_summary> early = {}; ///< by the number of the entry
   };
 

@@ -12,7 +12,7 @@ namespace {
 constexpr counted_key no_bucket{0, keyword_mark};
 
 bool is_only_date(std::string_view time) {
-  return time.size() == std::string_view{"2024-06-01"}.size();
+  return time.find_first_of(":T") == std::string_view::npos;
 }
 
 /// Returns whether a counted document has a time in the field that is more than a date.
@@ -41,8 +41,8 @@ void note_odd_string(std::string_view text, std::optional<std::int64_t> second, 
   using namespace std::chrono;
   if (!second) {
     if (out.no_time.empty()) out.no_time = text;
-  } else if (out.moved_date.empty() && is_only_date(text) &&
-             zone.offset_at(sys_seconds{seconds{*second}}) < milliseconds::zero()) {
+  } else if (out.moved_date.empty() && is_only_date(text) && !text.ends_with("infinity") &&
+             zone.offset_at(sys_seconds{seconds{*second}}) < seconds::zero()) {
     out.moved_date = text;
   }
 }
@@ -93,8 +93,8 @@ facet_entries bucket_entries(std::span<const counted_slots> all, pace pacing, co
     if (c != nullptr && by_time) {
       count_times(place, *all[place].index, *c, pacing, zone, found, out);
     } else if (c != nullptr) {
-      out.counts.add(place, c->numbers, key_of_number);
-      out.counts.add(place, c->large_numbers, key_of_number);
+      number_columns{*all[place].index, facet.field}.each(
+          [&](const auto& numbers) { out.counts.add(place, numbers, key_of_number); });
     }
   }
   out.total = found.size();

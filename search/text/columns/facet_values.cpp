@@ -100,7 +100,7 @@ std::vector<long double> statistics_of(const value_counts& counts, const facet_o
 std::optional<number_summary> summary_of_counts(std::span<const counted_slots> all,
                                                 const counted_field& field, const value_counts& counts,
                                                 pace pacing) {
-  if (all.front().groups != nullptr || field.is_mixed() || field.may_repeat()) return std::nullopt;
+  if (all.front().groups != nullptr || field.has_keywords() || field.may_repeat()) return std::nullopt;
   number_summary numbers;
   for (std::uint32_t number = 0; number < counts.size(); ++number) {
     pacing.spend(10);

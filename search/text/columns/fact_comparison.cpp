@@ -1,7 +1,7 @@
 #include "search/text/columns/fact_comparison.hpp"
 
 #include "base/ascii.hpp"
-#include "base/rfc3339.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/documents/times.hpp"
 #include "search/text/columns/sort_value.hpp"
 
@@ -94,7 +94,7 @@ bool fact_comparison::holds_for_string(std::string_view text) const {
   if (node_.tag != node_type::time)
     return op_ == sign::not_equal ? differs_from_string(node_, text)
                                   : holds(op_, text, std::string_view{node_.text});
-  const auto time = parse_rfc3339(text);
+  const auto time = time_of_string(text);
   if (!time) return op_ == sign::not_equal;
   if (const auto rounded = static_cast<double>(*time); rounded != node_.number.nearest || node_.text.empty())
     return holds(op_, rounded, node_.number.nearest);

@@ -6,6 +6,7 @@
 // has one, and they are read from the stored values when they are needed. A field with few facts has them
 // packed, and gets its columns only while they are read.
 
+#include "search/documents/times.hpp"
 #include "search/text/columns/column_orders.hpp"
 #include "search/text/columns/column_scan.hpp"
 #include "search/text/columns/keyword_table.hpp"
@@ -45,6 +46,7 @@ public:
     column_of<term_id> keywords;
     column_of<std::uint8_t> booleans;
     column_of<no_value> long_strings;
+    time_units units; ///< of both kinds of numbers
 
     template <class Use>
     void each(Use use) const {

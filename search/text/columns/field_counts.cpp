@@ -16,11 +16,31 @@ number_summary summary_of_field(std::span<const counted_slots> all, pace pacing,
       numbers.add(v);
   };
   for (const auto& one : all)
-    if (const auto c = one.index->columns().find(one.index->fields().find(field))) {
-      each_batch_among(c->numbers, one.index->slots(), pacing, *one.among, add);
-      each_batch_among(c->large_numbers, one.index->slots(), pacing, *one.among, add);
-    }
+    number_columns{*one.index, field}.each(
+        [&](const auto& column) { each_batch_among(column, one.index->slots(), pacing, *one.among, add); });
   return numbers;
+}
+
+/// Returns whether a counted document has several objects in this field.
+bool has_several_objects(std::span<const counted_slots> all, pace pacing, std::string_view field) {
+  return std::ranges::any_of(all, [&](const counted_slots& one) {
+    const auto shape = one.index->columns().find(one.index->fields().find(shape_field(field)));
+    return shape && any_among(shape->booleans, one.index->slots(), pacing, one.among,
+                              [](slot_t, std::uint8_t several) { return several != 0; });
+  });
+}
+
+/// The columns do not tell which element of an array a fact belongs to. Returns whether that matters for the
+/// numbers in `summed`, if the entries are those of `field`.
+bool would_mix_elements(std::span<const counted_slots> all, pace pacing, std::string_view field,
+                        std::string_view summed, const entry_summaries& summaries) {
+  const auto common =
+      field.substr(0, static_cast<std::size_t>(std::ranges::mismatch(field, summed).in1 - field.begin()));
+  // A whole value may be an array too.
+  if (has_several_objects(all, pacing, "")) return true;
+  for (auto dot = common.find('.'); dot != std::string_view::npos; dot = common.find('.', dot + 1))
+    if (has_several_objects(all, pacing, common.substr(0, dot))) return true;
+  return field != summed && common.contains('.') && summaries.has_several_of_both(summed);
 }
 
 } // namespace
@@ -41,12 +61,9 @@ result<facet_counts> count_facet(std::span<const counted_slots> all, pace pacing
                      ", which in this zone would count for the day before; leave out the zone, or store "
                      "only one of both kinds"};
   const auto fields = summarised_fields(facet);
-  // The columns do not tell which element of an array a fact belongs to.
-  const auto outer = facet.field.substr(0, facet.field.find('.')) + '.';
   for (const auto& field : fields)
-    if (field != facet.field && field.starts_with(outer) &&
-        entries.counts.summaries().has_several_of_both(field))
-      return error{errc::invalid_argument, "a value has several of both " + quoted_key(facet.field) +
+    if (would_mix_elements(all, pacing, facet.field, field, entries.counts.summaries()))
+      return error{errc::invalid_argument, "a value has several elements for " + quoted_key(facet.field) +
                                                " and " + quoted_key(field) +
                                                ", so each entry would get the numbers of the other elements "
                                                "too; store the elements as values of their own"};

@@ -1,5 +1,7 @@
 #include "search/text/columns/field_order.hpp"
 
+#include "search/documents/scalars.hpp"
+#include "search/text/columns/number_columns.hpp"
 #include "search/text/columns/ordered_walk.hpp"
 
 #include <limits>
@@ -12,34 +14,43 @@ using field_column = field_columns::column;
 
 // Each of these returns what leading_slots::decide() does.
 
-bool narrow_by_numbers(const slot_table& table, pace pacing, const field_column& c, bool descending,
+bool narrow_by_numbers(const slot_table& table, pace pacing, const number_columns& all, bool descending,
                        slot_choice& choice) {
   leading_slots<json_number> leading{choice.wanted, descending};
-  std::vector<std::pair<slot_t, json_number>> large;
-  each_among(c.large_numbers, table, pacing, choice.undecided, 10,
-             [&](slot_t s, json_number v) { large.emplace_back(s, v); });
-  // Both columns in the order of their slots, so that the values of one document follow each other.
-  auto next = large.begin();
-  const auto offer_large = [&](slot_t until) {
-    for (; next != large.end() && next->first <= until; ++next) {
+  const bool has_more_numerals =
+      all.numerals && all.numerals->numbers.slots.size() > all.stored->numbers.slots.size();
+  const auto& largest = has_more_numerals ? all.numerals->numbers : all.stored->numbers;
+  // All columns in the order of their slots, so that the values of one document follow each other.
+  std::vector<std::pair<slot_t, json_number>> others;
+  all.each([&](const auto& numbers) {
+    if (&numbers.slots == &largest.slots) return;
+    const auto before = std::ssize(others);
+    each_among(numbers, table, pacing, choice.undecided, 10,
+               [&](slot_t s, json_number v) { others.emplace_back(s, v); });
+    std::ranges::inplace_merge(others, others.begin() + before, {},
+                               [](const auto& one) { return one.first; });
+  });
+  auto next = others.begin();
+  const auto offer_others = [&](slot_t until) {
+    for (; next != others.end() && next->first <= until; ++next) {
       pacing.spend(10);
       leading.offer(next->first, next->second);
     }
   };
-  each_chunk_among(c.numbers, table, pacing, choice.undecided, [&](std::size_t at, std::uint64_t bits) {
+  each_chunk_among(largest, table, pacing, choice.undecided, [&](std::size_t at, std::uint64_t bits) {
     constexpr auto infinity = std::numeric_limits<double>::infinity();
     // For a single fact, it would only bring the rest of the chunk into the cache.
     if (const auto* bound = leading.bound(); bound != nullptr && !std::has_single_bit(bits))
-      bits &= descending ? bits_between(c.numbers.chunk(at), bound->nearest, infinity)
-                         : bits_between(c.numbers.chunk(at), -infinity, bound->nearest);
+      bits &= descending ? bits_between(largest.chunk(at), bound->nearest, infinity)
+                         : bits_between(largest.chunk(at), -infinity, bound->nearest);
     each_bit(at, bits, [&](std::size_t i) {
       pacing.spend(10);
-      const auto s = table.from_stored(c.numbers.slots[i]);
-      offer_large(s);
-      leading.offer(s, json_number{c.numbers.values[i]});
+      const auto s = table.from_stored(largest.slots[i]);
+      offer_others(s);
+      leading.offer(s, json_number{largest.values[i]});
     });
   });
-  offer_large(table.end());
+  offer_others(table.end());
   return leading.decide(choice);
 }
 
@@ -95,7 +106,7 @@ bool narrow_by_strings(const inverted_index& index, pace pacing, const field_col
 /// Calls use(slot, order) for the facts of these slots, unless their type comes after that of the bound.
 /// `order` is `less` for a fact that comes before the bound.
 template <class Use>
-void compare_facts(const inverted_index& index, pace pacing, const field_column& c, const sort_key& key,
+void compare_facts(const inverted_index& index, pace pacing, const number_columns& all, const sort_key& key,
                    const sort_value& bound, const slot_set& among, const collation* alphabet, Use use) {
   using enum sort_value::kind;
   const auto each = [&](const auto& facts, sort_value::kind tag, std::size_t work, auto compare_fact) {
@@ -114,8 +125,8 @@ void compare_facts(const inverted_index& index, pace pacing, const field_column&
     if (alphabet != nullptr) return note(s, alphabet->key_of(text), bound.text);
     note(s, sortable_text(text, scratch), std::string_view{bound.text});
   };
-  each(c.numbers, number, 5, compare_number);
-  each(c.large_numbers, number, 5, compare_number);
+  const auto& c = *all.stored;
+  all.each([&](const auto& numbers) { each(numbers, number, 5, compare_number); });
   each(c.booleans, boolean, 5, [&](slot_t s, std::uint8_t v) { compare_number(s, v != 0 ? 1.0 : 0.0); });
   each(c.keywords, string, alphabet != nullptr ? 400 : 60,
        [&](slot_t s, term_id v) { compare_text(s, index.columns().keyword(v).view()); });
@@ -125,19 +136,35 @@ void compare_facts(const inverted_index& index, pace pacing, const field_column&
   });
 }
 
+/// Does what keep_first_by_order() does, where one ordered index has the order of the sort.
+void keep_first_if_ordered(const inverted_index& index, pace pacing, const number_columns& all,
+                           const sort_key& key, string_order strings, slot_choice& choice,
+                           order_requests* requests, const sort_value* after = nullptr) {
+  const auto& c = *all.stored;
+  if (all.numerals ? !c.numbers.slots.empty() || !c.large_numbers.slots.empty()
+                   : strings.alphabet != nullptr && !c.keywords.slots.empty())
+    return;
+  const auto f =
+      all.numerals ? index.fields().find(numerals_field(key.field)) : index.fields().find(key.field);
+  keep_first_by_order(index, pacing, f.value(), key.descending, choice, requests, after);
+}
+
 } // namespace
 
 slot_set remove_up_to(const inverted_index& index, pace pacing, const sort_key& key, const sort_value& bound,
-                      slot_choice& choice, const collation* alphabet, order_requests* requests) {
-  const auto f = index.fields().find(key.field);
+                      slot_choice& choice, string_order strings, order_requests* requests) {
+  const number_columns all{index, key.field, strings.numerals_are_numbers};
   slot_set before(index.slots().end());
   slot_set equal(index.slots().end());
-  if (const auto c = index.columns().find(f)) {
-    if (alphabet == nullptr || c->keywords.slots.empty())
-      keep_first_by_order(index, pacing, *f, key.descending, choice, requests, &bound);
+  if (all.stored) {
+    keep_first_if_ordered(index, pacing, all, key, strings, choice, requests, &bound);
+    const bool may_be_rounded =
+        bound.tag == sort_value::kind::number && (all.has_rounded_numerals() || !bound.text.empty());
     // Of several facts the first counts, so one before the bound decides.
-    compare_facts(index, pacing, *c, key, bound, choice.undecided, alphabet,
+    compare_facts(index, pacing, all, key, bound, choice.undecided, strings.alphabet,
                   [&](slot_t s, std::partial_ordering order) {
+                    if (std::is_eq(order) && may_be_rounded)
+                      order = compare(sort_value_of(index, pacing, key, s, strings), bound, key.descending);
                     if (!std::is_gt(order)) (std::is_eq(order) ? equal : before).insert(s);
                   });
   }
@@ -149,19 +176,23 @@ slot_set remove_up_to(const inverted_index& index, pace pacing, const sort_key& 
 }
 
 void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
-                     const collation* alphabet, order_requests* requests) {
-  const auto f = index.fields().find(key.field);
-  const auto c = index.columns().find(f);
-  if (c == nullptr) return;
-  if (alphabet == nullptr || c->keywords.slots.empty())
-    keep_first_by_order(index, pacing, *f, key.descending, choice, requests);
-  if (narrow_by_numbers(index.slots(), pacing, *c, key.descending, choice)) return;
-  if (!narrow_by_booleans(index.slots(), pacing, *c, key.descending, choice))
-    narrow_by_strings(index, pacing, *c, key, choice, alphabet);
+                     string_order strings, order_requests* requests) {
+  const number_columns all{index, key.field, strings.numerals_are_numbers};
+  if (!all.stored) return;
+  keep_first_if_ordered(index, pacing, all, key, strings, choice, requests);
+  if (!narrow_by_numbers(index.slots(), pacing, all, key.descending, choice)) {
+    if (!narrow_by_booleans(index.slots(), pacing, *all.stored, key.descending, choice))
+      narrow_by_strings(index, pacing, *all.stored, key, choice, strings.alphabet);
+  } else if (all.has_rounded_numerals()) {
+    leading_slots<std::string> leading{choice.wanted, key.descending};
+    choice.undecided.each(
+        [&](slot_t s) { leading.offer(s, sort_value_of(index, pacing, key, s, strings).text); });
+    leading.decide(choice);
+  }
 }
 
 sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s,
-                         const collation* alphabet) {
+                         string_order strings) {
   sort_value first;
   const auto c = index.columns().find(index.fields().find(key.field));
   if (c == nullptr) return first;
@@ -177,8 +208,13 @@ sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_ke
   for (const auto v : c->booleans.of_slot(table, s))
     offer({sort_value::kind::boolean, v != 0 ? 1.0 : 0.0});
   const auto offer_string = [&](std::string_view text) {
-    offer(alphabet != nullptr ? sort_value{sort_value::kind::string, {}, alphabet->key_of(text)}
-                              : value_of_string(text));
+    if (const auto number = strings.numerals_are_numbers && text.size() <= keyword_bytes_max
+                                ? number_of_string(text)
+                                : std::nullopt)
+      return offer({sort_value::kind::number, *number, rounded_digits(text)});
+    offer(strings.alphabet != nullptr
+              ? sort_value{sort_value::kind::string, {}, strings.alphabet->key_of(text)}
+              : value_of_string(text));
   };
   for (const auto v : c->keywords.of_slot(table, s))
     offer_string(index.columns().keyword(v).view());

@@ -34,10 +34,13 @@ field_columns::column unpack(const packed_facts& facts) {
 
 void field_columns::column::add(const packed_fact& fact) {
   switch (fact.tag) {
-  case packed_fact::type::number: return numbers.add(fact.stored, std::bit_cast<double>(fact.bits));
+  case packed_fact::type::number:
+    units.add(std::bit_cast<double>(fact.bits));
+    return numbers.add(fact.stored, std::bit_cast<double>(fact.bits));
   case packed_fact::type::large_number: {
     json_number v{std::bit_cast<double>(fact.bits)};
     v.beyond = fact.beyond;
+    units.add(v.nearest);
     return large_numbers.add(fact.stored, v);
   }
   case packed_fact::type::keyword: return keywords.add(fact.stored, static_cast<term_id>(fact.bits));
@@ -95,6 +98,11 @@ void field_columns::store(field_number f, column facts) {
     fact_bytes_ += packed.heap_bytes();
     packed_[f] = std::move(packed);
   } else {
+    facts.units = {};
+    for (const auto v : facts.numbers.values)
+      facts.units.add(v);
+    for (const auto v : facts.large_numbers.values)
+      facts.units.add(v.nearest);
     fact_bytes_ += facts.memory_bytes();
     unpacked_.emplace(f, std::make_unique<column>(std::move(facts)));
   }

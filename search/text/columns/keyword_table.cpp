@@ -1,6 +1,5 @@
 #include "search/text/columns/keyword_table.hpp"
-
-#include "base/rfc3339.hpp"
+#include "search/documents/scalars.hpp"
 
 #include <chrono>
 #include <utility>
@@ -52,7 +51,7 @@ bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& valu
 }
 
 std::optional<std::int64_t> keyword_table::second_of_text(std::string_view text) {
-  return parse_rfc3339(text).transform([](std::int64_t time) {
+  return time_of_string(text).transform([](std::int64_t time) {
     return std::chrono::floor<std::chrono::seconds>(std::chrono::microseconds{time}).count();
   });
 }

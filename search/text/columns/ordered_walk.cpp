@@ -1,6 +1,6 @@
 #include "search/text/columns/ordered_walk.hpp"
 
-#include "base/rfc3339.hpp"
+#include "search/documents/scalars.hpp"
 
 namespace troupe::search {
 
@@ -86,7 +86,7 @@ void keep_first_by_order(const inverted_index& index, pace pacing, field_number 
   const auto* order = columns.orders().find(name);
   if (order == nullptr) {
     if (requests != nullptr &&
-        (!of_times || parse_rfc3339(columns.keyword(c->keywords.values.back()).view())))
+        (!of_times || time_of_string(columns.keyword(c->keywords.values.back()).view())))
       requests->insert(name);
     return;
   }

@@ -1,6 +1,6 @@
 #include "search/text/columns/score_boosts.hpp"
 
-#include "base/utc_text.hpp"
+#include "search/documents/scalars.hpp"
 #include "search/documents/times.hpp"
 
 #include <algorithm>
@@ -40,8 +40,8 @@ void score_boosts::add_condition(std::string text, slot_set holding, double weig
 void score_boosts::add_age(std::string text, std::string_view field, double weight, double half,
                            std::int64_t now_ms) {
   now_ms_ = now_ms;
-  if (auto column = index_.columns().find(index_.fields().find(field)))
-    boosts_.push_back({std::move(text), weight, half, std::move(column)});
+  if (number_columns columns{index_, field, half == 0}; columns.stored)
+    boosts_.push_back({std::move(text), weight, half, std::move(columns)});
 }
 
 void score_boosts::add_distance(std::string text, const field_places& places, double weight, double half,
@@ -55,9 +55,10 @@ double score_boosts::measure_of(const boost& one, double number) const {
                       : number;
 }
 
-double score_boosts::measure_of(const boost& one, term_id keyword) const {
-  const auto time = one.half > 0 ? time_of(index_.columns().keyword(keyword).view()) : std::nullopt;
-  return time ? -std::abs(static_cast<double>(*time) - static_cast<double>(now_ms_)) : no_measure;
+double score_boosts::measure_of(const boost& /*one*/, term_id keyword) const {
+  const auto time = time_of_string(index_.columns().keyword(keyword).view());
+  const auto milliseconds = time.value_or(0) / 1'000;
+  return time ? -std::abs(static_cast<double>(milliseconds - now_ms_)) : no_measure;
 }
 
 double score_boosts::factor_of(const boost& one, slot_t s) const {
@@ -78,9 +79,8 @@ double score_boosts::factor_of(const boost& one, slot_t s) const {
     for (auto i = one.last_fact; is_own(i); ++i)
       largest = std::max(largest, measure_of(one, facts.values[i]));
   };
-  offer(one.column->numbers);
-  offer(one.column->large_numbers);
-  if (one.half > 0) offer(one.column->keywords);
+  one.columns.each(offer);
+  if (one.half > 0) offer(one.columns.stored->keywords);
   return one.factor_at(largest);
 }
 
@@ -100,12 +100,11 @@ double score_boosts::factor_max() const {
       continue;
     }
     double best = 0;
-    const auto offer = [&](double number) {
-      best = one.weight > 1 ? std::max(best, number) : std::min(best, number);
-    };
-    pacing_.spend(one.column->size());
-    std::ranges::for_each(one.column->numbers.values, offer);
-    std::ranges::for_each(one.column->large_numbers.values, offer, &json_number::nearest);
+    one.columns.each([&](const auto& numbers) {
+      pacing_.spend(numbers.values.size());
+      for (const json_number number : numbers.values)
+        best = one.weight > 1 ? std::max(best, number.nearest) : std::min(best, number.nearest);
+    });
     one.most = one.factor_at(best);
     product *= one.most;
   }
@@ -121,18 +120,13 @@ slot_set score_boosts::reaching(const boost& one, double measure, slot_set among
   const auto offer = [&](slot_t s, auto fact) {
     if (measure_of(one, fact) >= measure) found.insert(s);
   };
-  each_among(one.column->numbers, index_.slots(), pacing_, among, 5, offer);
-  each_among(one.column->large_numbers, index_.slots(), pacing_, among, 5, offer);
+  one.columns.each(
+      [&](const auto& numbers) { each_among(numbers, index_.slots(), pacing_, among, 5, offer); });
   if (one.half == 0) return found;
-  // Most texts are too old in any time zone, which their first bytes show without parsing.
-  const auto oldest = (static_cast<double>(now_ms_) + measure) / 1'000 - 2 * 86'400;
-  const auto first_day = oldest > 0 && oldest < 1e11 ? utc_text(static_cast<std::int64_t>(oldest)) : "";
-  std::vector<std::pair<term_id, bool>> judged(4'096, {term_dictionary::none, false}); // dates repeat
-  each_among(one.column->keywords, index_.slots(), pacing_, among, 40, [&](slot_t s, term_id id) {
-    auto& known = judged[id % 4'096];
-    if (known.first != id)
-      known = {id, index_.columns().keyword(id).view() >= first_day && measure_of(one, id) >= measure};
-    if (known.second) found.insert(s);
+  // The whole seconds are known without reading the text.
+  each_among(one.columns.stored->keywords, index_.slots(), pacing_, among, 20, [&](slot_t s, term_id id) {
+    const auto second = index_.columns().keywords().second(id);
+    if (second && 1'000 - std::abs(static_cast<double>(*second * 1'000 - now_ms_)) >= measure) offer(s, id);
   });
   return found;
 }

@@ -5,6 +5,7 @@
 
 #include "command/search.hpp"
 #include "search/text/columns/field_places.hpp"
+#include "search/text/columns/number_columns.hpp"
 
 namespace troupe::search {
 
@@ -15,13 +16,13 @@ class score_boosts {
 public:
   score_boosts(const inverted_index& index, pace pacing) : index_(index), pacing_(pacing) {}
 
-  /// Adds a boost by the document's largest number n in the field. Its factor is `weight` to the power of
-  /// log10(1 + n), or of -log10(1 - n) for negative n, and kept between 1e-9 and 1e9. Does nothing if the
-  /// index has no such field.
+  /// Adds a boost by the document's largest number or numeral n in the field. Its factor is `weight` to the
+  /// power of log10(1 + n), or of -log10(1 - n) for negative n, and kept between 1e-9 and 1e9. Does nothing
+  /// if the index has no such field.
   void add_field(std::string text, std::string_view field, double weight);
   /// Adds a boost that gives the slots in `holding` the factor `weight`.
   void add_condition(std::string text, slot_set holding, double weight);
-  /// Adds a boost that decays with the time in the field, a string or a number as time_of() reads it. The
+  /// Adds a boost that decays with the time in the field, a string or a Unix time. The
   /// factor is `weight` at the Unix time `now_ms`, and its difference from 1 halves with each `half`
   /// milliseconds before or after that. Of several times the nearest counts. Adds nothing if the index has no
   /// such field. Preconditions: `half` is positive, and all calls pass the same `now_ms`.
@@ -49,12 +50,12 @@ private:
   struct boost {
     std::string text;
     double weight = 1;
-    double half = 0;                                          ///< 0: it does not decay
-    std::shared_ptr<const field_columns::column> column = {}; ///< set for a number or an age
-    std::optional<slot_set> holding = {};                     ///< set for a condition
-    std::optional<field_places> places = {};                  ///< set for a distance
-    mutable std::size_t last_fact = 0;                        ///< where the last lookup ended
-    mutable double most = 0;                                  ///< its largest factor; 0: not yet known
+    double half = 0;                         ///< 0: it does not decay
+    number_columns columns = {};             ///< set for a number or an age
+    std::optional<slot_set> holding = {};    ///< set for a condition
+    std::optional<field_places> places = {}; ///< set for a distance
+    mutable std::size_t last_fact = 0;       ///< where the last lookup ended
+    mutable double most = 0;                 ///< its largest factor; 0: not yet known
 
     /// Returns the factor for a measure; 1 for -infinity, which stands for no value.
     double factor_at(double measure) const;
@@ -65,8 +66,8 @@ private:
   /// Returns the number itself or, for a decay, the negated milliseconds between that time and now.
   double measure_of(const boost& one, double number) const;
   double measure_of(const boost& one, json_number number) const { return measure_of(one, number.nearest); }
-  /// Returns the measure of a string: -infinity unless the boost decays and the string is a time.
-  double measure_of(const boost& one, term_id keyword) const;
+  /// Returns the measure of a string for a decay: -infinity unless it is a time.
+  double measure_of(const boost& /*one*/, term_id keyword) const;
   /// Returns the factor of one boost for a document. For a number or an age it updates `last_fact`.
   double factor_of(const boost& one, slot_t s) const;
   /// Returns those of the slots that have at least this measure. Precondition: the boost is not a condition.

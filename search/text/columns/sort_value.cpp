@@ -1,6 +1,6 @@
 #include "search/text/columns/sort_value.hpp"
 
-#include "base/rfc3339.hpp"
+#include "search/documents/scalars.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -9,13 +9,19 @@ namespace troupe::search {
 
 namespace {
 
-/// The day as text, which keeps its place among other strings, and five bytes for the time of day.
+std::string with_bytes_of(std::string text, std::int64_t number, int count) {
+  while (count-- > 0)
+    text += static_cast<char>((number >> (8 * count)) & 0xFF);
+  return text;
+}
+
+/// The day as text, which keeps its place among other strings, and five bytes for the time of day. The times
+/// of years without four digits stand before and behind those of all others.
 std::string sortable_time(std::int64_t microseconds_since_1970) {
   using namespace std::chrono;
-  const sys_time<microseconds> first{sys_days{year{0} / 1 / 1}};
-  const sys_time<microseconds> end{sys_days{year{10'000} / 1 / 1}};
-  const auto time =
-      std::clamp(sys_time<microseconds>{microseconds{microseconds_since_1970}}, first, end - microseconds{1});
+  const sys_time<microseconds> time{microseconds{microseconds_since_1970}};
+  if (time < sys_days{year{0} / 1 / 1}) return with_bytes_of("0000-00-00", microseconds_since_1970, 8);
+  if (time >= sys_days{year{10'000} / 1 / 1}) return with_bytes_of("9999-99-99", microseconds_since_1970, 8);
   const auto midnight = floor<days>(time);
   const year_month_day date{midnight};
   std::string out = "0000-00-00";
@@ -26,9 +32,7 @@ std::string sortable_time(std::int64_t microseconds_since_1970) {
   write(3, static_cast<unsigned>(static_cast<int>(date.year())));
   write(6, static_cast<unsigned>(date.month()));
   write(9, static_cast<unsigned>(date.day()));
-  for (int shift = 32; shift >= 0; shift -= 8)
-    out += static_cast<char>(((time - midnight).count() >> shift) & 0xFF);
-  return out;
+  return with_bytes_of(std::move(out), (time - midnight).count(), 5);
 }
 
 /// The digits of a time beyond the microseconds, without zeros at their end.
@@ -49,8 +53,9 @@ std::partial_ordering compare(const sort_value& a, const sort_value& b, bool des
 }
 
 std::string_view sortable_text(std::string_view text, std::string& scratch) {
-  const auto time = parse_rfc3339(text);
-  if (!time) return text;
+  const auto time = time_of_string(text);
+  // As texts, "-infinity" and "infinity" are on either side of all digits.
+  if (!time || std::abs(*time) == infinite_time) return text;
   return scratch.assign(sortable_time(*time)).append(finer_digits(text));
 }
 
@@ -65,7 +70,7 @@ std::optional<std::int64_t> time_in(const sort_value& value) {
   constexpr auto day = std::chrono::microseconds{std::chrono::days{1}}.count();
   const std::string_view text = value.text;
   if (text.size() < date_bytes + clock_bytes) return std::nullopt;
-  const auto midnight = parse_rfc3339(text.substr(0, date_bytes));
+  const auto midnight = time_of_string(text.substr(0, date_bytes));
   std::int64_t clock = 0;
   for (const char byte : text.substr(date_bytes, clock_bytes))
     clock = clock << 8 | static_cast<unsigned char>(byte);

@@ -17,7 +17,7 @@ struct sort_value {
 
   kind tag = kind::none;
   json_number number = {}; ///< a number, or a boolean's 0 or 1
-  std::string text = {};   ///< from sortable_text(), or from collation::key_of()
+  std::string text = {};   ///< from sortable_text() or collation::key_of(); of a number: rounded_digits()
 
   /// Compares in ascending order.
   friend auto operator<=>(const sort_value&, const sort_value&) = default; // NOLINT(modernize-use-nullptr)
@@ -27,8 +27,8 @@ struct sort_value {
 /// documents without a value.
 std::partial_ordering compare(const sort_value& a, const sort_value& b, bool descending);
 
-/// Returns the bytes by which a string is ordered without a collation: its own, except that a time that
-/// parse_rfc3339() accepts becomes its date in UTC followed by the time of day in binary. The result may
+/// Returns the bytes by which a string is ordered without a collation: its own, except that a time
+/// becomes its date in UTC followed by the time of day in binary. The result may
 /// point into `scratch`.
 std::string_view sortable_text(std::string_view text, std::string& scratch);
 /// Returns the sort value of a string, with its sortable_text().

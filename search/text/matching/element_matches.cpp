@@ -2,6 +2,7 @@
 
 #include "base/assert.hpp"
 #include "search/documents/elements.hpp"
+#include "search/documents/internal_fields.hpp"
 #include "search/text/matching/text_search.hpp"
 
 #include <algorithm>
@@ -18,12 +19,20 @@ query_node presence_of(const std::string& field) {
   return has;
 }
 
+/// An object has a scalar somewhere inside, or else something empty.
+query_node presence_of_objects(const std::string& field) {
+  query_node either;
+  either.tag = query_node::type::any_of;
+  either.children = {presence_of(field), presence_of(shape_field(field))};
+  return either;
+}
+
 /// Returns a condition that a document meets if one of its elements meets this one. Returns nothing if that
 /// tells nothing about the document.
 std::optional<query_node> needed_of_document(const query_node& n) {
   using enum query_node::type;
   if (n.negated || n.tag == everything) return std::nullopt;
-  if (n.tag == element) return needed_of_document(n.children.front()).value_or(presence_of(n.text));
+  if (n.tag == element) return needed_of_document(n.children.front()).value_or(presence_of_objects(n.text));
   // Another element may have the value that this one must not have.
   if (n.op == query_node::comparison::not_equal) return presence_of(n.field);
   if (n.is_range || (n.tag != all_of && n.tag != any_of)) return n;
@@ -101,7 +110,7 @@ private:
       view_.pacing().spend(1'000 + (has_words_ ? 50 : 10) * element.value.size());
       auto content = source_.content_of(element);
       if (!has_words_) content.texts.clear();
-      if (!content.facts.empty()) index.put(d, content);
+      index.put(d, content);
     }
     verdicts_.resize(elements_.size());
     const index_view all{index.inverted(), view_.pacing()};
@@ -136,7 +145,7 @@ slot_set element_matches(const index_view& view, const query_node& element, cons
   TROUPE_ASSERT(ask.words != nullptr && value_of, "a condition on an element needs an analyzer and values");
   const auto& condition = element.children.front();
   const auto needed = needed_of_document(condition);
-  const auto proposal = needed.value_or(presence_of(element.text));
+  const auto proposal = needed.value_or(presence_of_objects(element.text));
   auto candidates = find_all(
       view, {},
       {.query = &proposal, .fields = ask.fields, .among = among, .steps = ask.steps, .words = ask.words});

@@ -1,4 +1,5 @@
 #include "search/text/matching/filter_plan.hpp"
+#include "search/documents/internal_fields.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -30,6 +31,10 @@ plan_step::way shown_as(fact_filter::way way) {
 
 bool is_bound(const query_node& n) {
   return !n.negated && n.children.empty() && n.op != sign::equal && n.op != sign::not_equal;
+}
+
+bool orders_numbers(const query_node* n) {
+  return n->tag == node_type::number && n->op != sign::equal && n->op != sign::not_equal;
 }
 
 /// Returns how many documents can have the words of the node, or all if that would take long to tell.
@@ -108,9 +113,17 @@ filter_plan::step filter_plan::condition(kind what, fact_filter::nodes parts) co
   const auto f = index_.fields().find(parts.back()->field);
   if (!f) return {};
   const auto& name = parts.back()->field;
-  auto out = condition(*f, what, std::move(parts));
+  const auto numerals = what == kind::compare && std::ranges::all_of(parts, orders_numbers)
+                            ? index_.fields().find(numerals_field(name))
+                            : std::nullopt;
+  auto out = condition(*f, what, parts);
   out.field = &name;
-  return out;
+  if (!numerals) return out;
+  step either;
+  either.children.push_back(std::move(out));
+  either.children.emplace_back(condition(*numerals, what, std::move(parts))).field = &name;
+  either.estimate = either.children.front().estimate + either.children.back().estimate;
+  return either;
 }
 
 filter_plan::step filter_plan::step_for(const query_node& n) const {

@@ -1,6 +1,6 @@
 #include "search/text/matching/match_finder.hpp"
 
-#include "search/documents/points.hpp"
+#include "search/documents/internal_fields.hpp"
 #include "search/text/matching/filter_plan.hpp"
 
 #include <algorithm>
@@ -163,7 +163,7 @@ std::optional<slot_set> find_large_number(const index_view& view, std::string_vi
   slot_set found(index.slots().end());
   index.fields().each([&](std::string_view name, field_number f) {
     view.pacing().spend(200);
-    if (!fields.has(f) || name.starts_with(points_mark)) return;
+    if (!fields.has(f) || name.starts_with(internal_mark)) return;
     const fact_filter filter{index.columns(), index.slots(), view.pacing(), f, fact_filter::kind::compare,
                              {&equal}};
     if (filter.estimate() > 0)

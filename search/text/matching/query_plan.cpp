@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "search/documents/internal_fields.hpp"
 #include "search/text/matching/element_matches.hpp"
 #include "search/text/matching/filter_plan.hpp"
 #include "search/text/matching/match_finder.hpp"
@@ -23,6 +24,12 @@ using type = query_node::type;
 /// the first letter of a word should be answered quickly.
 constexpr std::uint64_t counted_variants_max = 1'024;
 
+/// Returns whether the tree negates something that has a node which fits.
+bool negates(const query_node& n, bool (*fits)(const query_node&)) {
+  if (n.negated) return find_node(n, fits) != nullptr;
+  return std::ranges::any_of(n.children, [&](const query_node& child) { return negates(child, fits); });
+}
+
 class planner {
 public:
   planner(const index_view& view, const bm25& rank, const text_request& ask, bool needs_scores)
@@ -38,10 +45,30 @@ public:
     if (ask_.within != nullptr)
       unscored.push_back(set_matches(slots_of(*ask_.within, index_.slots(), view_.pacing())));
     if (wanted.empty() && unscored.empty()) return set_matches(everything());
-    return make_conjunction(std::move(wanted), {}, std::move(unscored));
+    return make_conjunction(std::move(wanted), unjudged(), std::move(unscored));
   }
 
 private:
+  /// Returns the documents that cannot be read well enough. They have no facts, so they would pass any
+  /// exclusion, whatever their values say.
+  std::vector<cursor_ptr> unjudged() const {
+    std::vector<cursor_ptr> out;
+    if (!index_.fields().find(unreadable_field)) return out;
+    const auto excludes = [&](bool (*fits)(const query_node&)) {
+      return (ask_.query != nullptr && negates(*ask_.query, fits)) ||
+             (ask_.filter != nullptr && negates(*ask_.filter, fits));
+    };
+    const bool needs_fields =
+        excludes([](const query_node& n) { return !n.field.empty() || n.tag == type::element; });
+    if (!needs_fields && !excludes(matches_words)) return out;
+    query_node marked;
+    marked.tag = needs_fields ? type::has_field : type::boolean;
+    marked.field = unreadable_field;
+    marked.number = 1;
+    out.push_back(set_matches(filter_plan{view_, marked}.matches(candidates())));
+    return out;
+  }
+
   cursor_ptr node(const query_node& n) {
     view_.pacing().spend(500);
     return has_only_facts(n) ? set_matches(facts(n)) : make_scaled(unscaled(n), n.weight);

@@ -120,7 +120,7 @@ void field_columns::read(index_reader& in, const slot_table& slots, slot_t end) 
     column c;
     read_facts(in, slots, end, c.numbers, [&] { return read_number(-largest, largest); });
     read_facts(in, slots, end, c.large_numbers, [&] {
-      json_number v{read_number(-0x1p63, 0x1p64)};
+      json_number v{read_number(-largest, largest)};
       v.beyond = in.value<std::int16_t>();
       return v;
     });

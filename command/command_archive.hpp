@@ -346,7 +346,7 @@ void serialize(Archive& ar, member_status& v, unsigned) {
   ar& v.read_replica;
 }
 template <class Archive>
-void serialize(Archive& ar, cluster_status& v, unsigned) {
+void serialize(Archive& ar, cluster_status& v, unsigned level) {
   ar& v.cluster;
   ar& v.self;
   ar& v.role;
@@ -376,6 +376,7 @@ void serialize(Archive& ar, cluster_status& v, unsigned) {
   ar& v.backup;
   ar& v.compared_unix_ms;
   ar& v.address_problem;
+  if (level >= levels::checked_writes) ar& v.model_problem;
 }
 template <class Archive>
 void serialize(Archive& ar, snapshot_result& v, unsigned) {

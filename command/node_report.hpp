@@ -1,9 +1,11 @@
 #pragma once
 
 // What each node tells the others once a second, so that any of them can describe the whole cluster. Besides,
-// the memory limit depends on it, and whom a leader with a slow disk hands over to. Part of feature level 11.
+// the memory limit depends on it, whom a leader hands over to, and whether a model is replaced. Part of
+// feature level 11.
 
 #include "base/ids.hpp"
+#include "command/embedding.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -75,6 +77,8 @@ struct node_report {
   node_usage usage;
   std::optional<leader_view> as_leader;
   std::optional<std::string> etcd_url = {}; ///< empty: it has no such port. From feature level 18 on
+  /// Those that its configuration names, as they are at the level in force. None below feature level 31.
+  std::optional<std::vector<embedding_model>> models = {};
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };

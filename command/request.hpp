@@ -234,6 +234,7 @@ struct cluster_status {
   std::int64_t compared_unix_ms = 0;        ///< the last comparison of the replicas; 0: none is known
   std::string address_problem = {}; ///< why other machines cannot reach the asked node; empty: they may
   std::uint64_t sealed_bytes = 0;   ///< the part of memory_bytes that nobody can read. Never encoded
+  std::string model_problem = {}; ///< which voters name another model than the one in force. From level 31 on
 
   friend bool operator==(const cluster_status&, const cluster_status&) = default;
 };

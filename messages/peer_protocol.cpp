@@ -38,10 +38,11 @@ void serialize(Archive& ar, forward_refusal& v, unsigned) {
   ar& v.of;
 }
 template <class Archive>
-void serialize(Archive& ar, node_report& v, unsigned) {
+void serialize(Archive& ar, node_report& v, unsigned level) {
   ar& v.usage;
   ar& v.as_leader;
   ar& v.etcd_url;
+  if (level >= levels::checked_writes) ar& v.models;
 }
 template <class Archive>
 void serialize(Archive& ar, peer_health& v, unsigned) {

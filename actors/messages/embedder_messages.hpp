@@ -110,6 +110,11 @@ struct embed_writes {
 /// From the Raft actor: whether this node is the leader now.
 struct leadership {
   bool leads = false;
+  /// The aliases of its models that some voter is not known to name too. That of the cluster's model is
+  /// empty.
+  std::vector<std::string> disputed = {};
+
+  friend bool operator==(const leadership&, const leadership&) = default;
 };
 
 using embedder_actor = answer_sink_actor::extend<

@@ -63,6 +63,8 @@ struct storage_facts {
   collection_table collections = {};
   bool has_model = false; ///< The cluster has an embedding model.
   set_archive archive = {};
+  std::shared_ptr<const embedding_model> model = {}; ///< of the cluster; may be null if it has none
+  bool has_embeddings = false;
 };
 
 /// Follows each turn that has applied entries, with the results of those that this process proposed, by
@@ -180,6 +182,7 @@ struct pending_values {
   feature_level level = feature_level_first; ///< the level in force
   collection_table collections = {};
   std::vector<storage::key_change> former = {}; ///< the present state of each key of `overwritten`
+  bool has_embeddings = false;                  ///< Replacing a model may lose something.
 };
 
 /// Requests what happened after a revision, for watchers.
@@ -208,6 +211,18 @@ struct read_step {};
 struct keep_events {
   std::optional<revision_t> after;
   storage::watch_kind hub = {};
+};
+
+/// Asks for the values that keys have had from the revision `first` to `last`.
+struct former_versions_request {
+  std::vector<std::string> keys;
+  revision_t first;
+  revision_t last;
+};
+struct former_versions {
+  std::size_t keys = 0;      ///< how many of the first keys it is about; at least one
+  bool is_compacted = false; ///< The history does not reach back to `last`, so `values` has the newest ones.
+  std::vector<key_value> values;
 };
 
 /// Hash the state when this entry is applied. Answered by state_hashed, unless a later order replaces it.
@@ -266,6 +281,8 @@ using storage_actor = caf::typed_actor<
     // from the indexer. Only one such request waits at a time: a new one answers the waiting one with an
     // empty batch
     caf::replies_to<changes_request>::with<storage::change_batch>,
+    // from the indexer
+    caf::replies_to<former_versions_request>::with<former_versions>,
     // from raft
     caf::replies_to<leases_request>::with<all_leases>, caf::replies_to<work_request>::with<work_estimates>,
     // from the watch hubs; only one such request of each waits at a time
@@ -305,6 +322,8 @@ TROUPE_LOCAL_MESSAGE(troupe::read_step)
 TROUPE_LOCAL_MESSAGE(troupe::compaction_step)
 TROUPE_LOCAL_MESSAGE(troupe::work_request)
 TROUPE_LOCAL_MESSAGE(troupe::work_estimates)
+TROUPE_LOCAL_MESSAGE(troupe::former_versions_request)
+TROUPE_LOCAL_MESSAGE(troupe::former_versions)
 TROUPE_LOCAL_MESSAGE(troupe::hash_state)
 TROUPE_LOCAL_MESSAGE(troupe::state_hashed)
 TROUPE_LOCAL_MESSAGE(troupe::hash_keys)

@@ -13,6 +13,14 @@ raft_context::raft_context(raft_options o, raft_outbox& to, const raft_start& fo
   memory.set_quota(own_quota());
 }
 
+const node_report* raft_context::report_of(const node_id& id) const {
+  constexpr std::int64_t valid_ms = 3'000; // Reports come once a second.
+  if (id == options.self) return own_report ? &*own_report : nullptr;
+  const auto* peer = peers.find(id);
+  const bool fresh = peer && peer->report && now_ms - peer->reported_ms <= valid_ms;
+  return fresh ? &*peer->report : nullptr;
+}
+
 void raft_context::send(const connected_peer& to, peer_message message) {
   link_send one;
   one.messages.push_back(std::move(message));

@@ -55,6 +55,9 @@ struct raft_context {
   /// The link to the leader; null when none is known, it is not connected, or this node leads.
   const connected_peer* leader_link() const { return core ? peers.find(core->leader()) : nullptr; }
 
+  /// Null if the node has not reported lately.
+  const node_report* report_of(const node_id& id) const;
+
   /// Whether writes that could grow the state are refused. The alarm follows a full node a moment later.
   bool memory_is_full() const { return facts.memory_alarm || memory.verdict().any_full; }
 

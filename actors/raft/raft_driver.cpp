@@ -321,6 +321,7 @@ void raft_driver::maintain() {
   memory_.maintain();
   without_leader_.maintain();
   stall_.maintain();
+  search_.maintain();
   backups_.maintain();
   replicas_.maintain();
   maintain_read_replicas(ctx_);

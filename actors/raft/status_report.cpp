@@ -1,4 +1,5 @@
 #include "actors/raft/status_report.hpp"
+#include "actors/raft/members/voters_models.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -27,24 +28,13 @@ const build_info* build_of(const raft_context& ctx, const node_id& id) {
   return peer ? &peer->build : nullptr;
 }
 
-/// Reports come once a second.
-constexpr std::int64_t node_report_valid_ms = 3'000;
-
-/// Null if the node has not reported lately.
-const node_report* report_of(const raft_context& ctx, const node_id& id) {
-  if (id == ctx.options.self) return ctx.own_report ? &*ctx.own_report : nullptr;
-  const auto* peer = ctx.peers.find(id);
-  const bool fresh = peer && peer->report && ctx.now_ms - peer->reported_ms <= node_report_valid_ms;
-  return fresh ? &*peer->report : nullptr;
-}
-
 member_status row_of(const raft_context& ctx, const raft::status& status, const member& m) {
   member_status row{m.id, m.peer_address, m.http_address, role_of(status, m.id), {}, -1, m.voter};
   if (auto* build = build_of(ctx, m.id)) {
     row.version = build->version;
     row.known_level = build->known_level;
   }
-  if (const auto* report = report_of(ctx, m.id)) row.usage = report->usage;
+  if (const auto* report = ctx.report_of(m.id)) row.usage = report->usage;
   row.read_replica = is_read_replica(m.storage);
   row.etcd_url = ctx.peers.etcd_url_of(m.id);
   if (m.id == ctx.options.self) {
@@ -101,19 +91,20 @@ cluster_status make_status(const raft_context& ctx, const disk_space& disk, cons
   out.commit = s.commit;
   out.last = s.last_index;
   out.first = s.first_index;
+  out.model_problem = describe_other_models(ctx);
   for (auto& m : s.members.members) {
     out.members.push_back(row_of(ctx, s, m));
     out.members.back().disk_full = disk.is_full(m.id);
     // The core knows only how far other members are; a leader keeps up with itself as long as its disk works.
     if (m.id == ctx.options.self) out.members.back().keeps_up = ctx.leads() && !stall.hangs();
   }
-  if (const auto* report = report_of(ctx, s.leader); report && !ctx.leads())
-    out.by_leader = report->as_leader;
+  if (const auto* report = ctx.report_of(s.leader); report && !ctx.leads()) out.by_leader = report->as_leader;
   return out;
 }
 
 node_report make_node_report(const raft_context& ctx, const disk_stall& stall, const cluster_status& status) {
-  node_report out{{ctx.log.space, ctx.log.capacity, ctx.log.bytes}, {}, ctx.options.etcd_url};
+  node_report out{
+      {ctx.log.space, ctx.log.capacity, ctx.log.bytes}, {}, ctx.options.etcd_url, own_models(ctx)};
   ctx.memory.describe(out.usage);
   out.usage.disk_slow = stall.is_slow();
   if (status.role != node_role::leader) return out;

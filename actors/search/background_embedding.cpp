@@ -3,6 +3,7 @@
 #include "actors/search/embedding_operations.hpp"
 #include "command/codec.hpp"
 #include "search/engine/chosen_fields.hpp"
+#include "search/model/embedder.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -35,9 +36,10 @@ struct background_embedding::batch_share {
   std::size_t bytes = 0;
 };
 
-void background_embedding::set_leadership(bool leads) {
-  if (leads_ == leads) return;
-  leads_ = leads;
+void background_embedding::set_leadership(const leadership& now) {
+  model_.set_disputed(std::ranges::contains(now.disputed, options_.model.alias));
+  if (leads_ == now.leads) return;
+  leads_ = now.leads;
   ++epoch_;
   busy_ = false;
   proposed_ = 0;
@@ -97,7 +99,8 @@ void background_embedding::on_pending(pending_values& p) {
   const auto former_model = model_.id();
   const auto step = model_.compare_with(p, pace_.now_ms());
   if (model_.id() != former_model) suspects_.clear();
-  if (step == model_keeper::step::propose) return propose(set_embedding{model_.own()});
+  if (step == model_keeper::step::try_first && worker_) return try_model();
+  if (step == model_keeper::step::propose) return propose(set_embedding{model_.announce()});
   if (step != model_keeper::step::embed) {
     pace_.pause_for(step == model_keeper::step::wait_briefly ? first_level_pause_ms : options_.pause_ms);
     return await_tick();
@@ -112,6 +115,29 @@ void background_embedding::on_pending(pending_values& p) {
   busy_ = false;
   suspects_.skip_to = std::move(last);
   next_batch();
+}
+
+void background_embedding::try_model() {
+  embed_texts asked{{std::string{search::probe_text}}};
+  asked.follow(model_.own(), model_.level());
+  const auto refused = [this](const std::string& why) {
+    if (pace_.may_warn())
+      spdlog::error("embedding: the vectors stay as they are until \"{}\" has embedded a text: {}",
+                    options_.model.name, why);
+    pause();
+  };
+  out_.ask(
+      worker_, std::move(asked), caf::infinite,
+      [this, epoch = epoch_, refused](embedded_texts& made) {
+        if (epoch_ != epoch) return;
+        if (const auto& one = made.attempts.front(); one.result != attempt_result::embedded)
+          return refused(one.why);
+        if (model_.is_disputed()) return pause();
+        propose(set_embedding{model_.announce()});
+      },
+      [this, epoch = epoch_, refused](const caf::error& e) {
+        if (epoch_ == epoch) refused(out_.describe(e));
+      });
 }
 
 std::vector<background_embedding::batch_share>

@@ -24,7 +24,7 @@ public:
       : options_(options), out_(out), worker_(std::move(worker)) {}
 
   /// If the leadership has changed, drops the work in progress, and begins a batch if this node leads now.
-  void set_leadership(bool leads);
+  void set_leadership(const leadership& now);
   /// Advances the steady time, and begins a batch if one is due.
   void time_passed(std::int64_t now_ms);
   /// Takes the Raft actor's answer to the open proposal, and ignores any other. If it was applied, the next
@@ -45,6 +45,8 @@ private:
   /// chooses the batch among the waiting values and embeds it. Ends the batch instead if another model stays,
   /// if writes go first, or if there is no value or no worker.
   void on_pending(pending_values& p);
+  /// Proposes the configured model if it embeds a text, and pauses otherwise.
+  void try_model();
   /// Divides the texts of a batch among parallel requests. Each goes to the one with the fewest bytes so far.
   /// Values without a text to embed are in no request, and no request is empty.
   std::vector<batch_share> shares_of(const std::vector<key_value>& values) const;

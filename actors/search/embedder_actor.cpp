@@ -67,7 +67,7 @@ embedder_actor::behavior_type embedder_behavior(embedder_pointer self, embedder_
       [&parts](embed_writes& batch, const answer_sink_actor& sink) {
         parts.writes.embed_and_write(batch, sink);
       },
-      [&parts](const leadership& l) { parts.values.set_leadership(l.leads); },
+      [&parts](const leadership& l) { parts.values.set_leadership(l); },
       [&parts](const tick& t) {
         parts.writes.time_passed(t.steady_ms);
         parts.values.time_passed(t.steady_ms);

@@ -42,13 +42,18 @@ void model_keeper::say_model_is_kept(const embedding_model& now) {
         now.name);
 }
 
-bool model_keeper::must_keep(const embedding_model& now, std::int64_t now_ms) {
+bool model_keeper::must_keep(const embedding_model& now, bool has_vectors, std::int64_t now_ms) {
   // While nodes are upgraded, leaders of both versions would embed everything again and again.
   const bool is_later = !options_.replace && is_earlier_version(options_.model, now);
-  if (!is_later && !would_lose(options_, now)) return false;
+  const bool is_allowed = !is_later && !would_lose(options_, now);
+  if (is_allowed && !(has_vectors && is_disputed_)) return false;
   if (now_ms < next_warning_ms_) return true;
   next_warning_ms_ = now_ms + 60'000;
-  if (is_later)
+  if (is_allowed)
+    spdlog::warn("embedding: this node names \"{}\", and the vectors of \"{}\" stay until all voters do; "
+                 "`troupe status` says which differ",
+                 options_.model.name, now.name);
+  else if (is_later)
     spdlog::warn("embedding: the cluster's model is \"{}\", which this node does not know yet; nothing is "
                  "embedded until a node of the later version is the leader",
                  now.name);
@@ -75,17 +80,23 @@ model_keeper::step model_keeper::compare_with(const pending_values& state, std::
     say_model_is_kept(now.model);
     return step::wait;
   }
-  if (must_keep(now.model, now_ms)) return step::wait;
+  const bool has_vectors = state.has_embeddings && now.model.provider != embedding_provider::none;
+  if (must_keep(now.model, has_vectors, now_ms)) return step::wait;
   if (options_.model.has_text_settings() && state.level < feature_level_floor) return step::wait_briefly;
-  if (now.model.provider == embedding_provider::none)
+  in_force_ = now.model;
+  return has_vectors && options_.model.nodes_make_vectors() ? step::try_first : step::propose;
+}
+
+embedding_model model_keeper::announce() const {
+  if (in_force_.provider == embedding_provider::none)
     spdlog::info("embedding: setting the cluster's model to \"{}\"", options_.model.name);
-  else if (!now.model.alias.empty())
+  else if (!in_force_.alias.empty())
     spdlog::warn("embedding: the model {} becomes \"{}\" (was \"{}\"); its collections are embedded again",
-                 now.model.alias, options_.model.name, now.model.name);
+                 in_force_.alias, options_.model.name, in_force_.name);
   else
     spdlog::warn("embedding: the cluster's model becomes \"{}\" (was \"{}\"); all values are embedded again",
-                 options_.model.name, now.model.name);
-  return step::propose;
+                 options_.model.name, in_force_.name);
+  return own();
 }
 
 } // namespace troupe

@@ -12,6 +12,7 @@ public:
   enum class step : std::uint8_t {
     embed,        ///< The two agree.
     propose,      ///< The configured model is to be proposed.
+    try_first,    ///< It would drop vectors, so it is to be proposed once it has embedded a text.
     wait,         ///< The cluster keeps another model for now.
     wait_briefly, ///< A new cluster is about to reach the feature level that the model needs.
   };
@@ -22,6 +23,11 @@ public:
   /// Remembers the model id and the collections of that answer. The model of an alias is compared with that
   /// of the collections which use the alias.
   step compare_with(const pending_values& state, std::int64_t now_ms);
+  /// Logs that the configured model replaces the one of the last comparison, and returns the former.
+  embedding_model announce() const;
+  /// While some voter is not known to name the configured model, that drops no vectors.
+  void set_disputed(bool disputed) { is_disputed_ = disputed; }
+  bool is_disputed() const { return is_disputed_; }
   /// Forgets the last comparison. Call it when the leadership changes.
   void forget() {
     id_ = {};
@@ -47,8 +53,9 @@ public:
 private:
   /// Returns whether the cluster's model `now` has to stay, and logs why at most once a minute. Without
   /// embedder_options::replace it stays if it is a later version of the configured model, if its vectors come
-  /// from clients, or if the configuration would leave the cluster without a model.
-  bool must_keep(const embedding_model& now, std::int64_t now_ms);
+  /// from clients, or if the configuration would leave the cluster without a model. In any case it stays if
+  /// it `has_vectors` while the configured model is disputed.
+  bool must_keep(const embedding_model& now, bool has_vectors, std::int64_t now_ms);
   /// Logs once that a default model does not replace the cluster's model `now`, which may be none.
   void say_model_is_kept(const embedding_model& now);
 
@@ -56,7 +63,9 @@ private:
   model_id id_;
   collection_table collections_;
   feature_level level_ = feature_level_first;
+  embedding_model in_force_;
   bool agrees_ = false;
+  bool is_disputed_ = false;
   bool said_kept_ = false;
   std::int64_t next_warning_ms_ = 0;
 };

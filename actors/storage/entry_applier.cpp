@@ -34,6 +34,8 @@ storage_facts facts_of(const storage::state_machine& m) {
   facts.newest_may_delete = m.newest_may_delete();
   facts.changes_kept_after = m.changes_kept_after();
   facts.has_model = m.embedding().model.provider != embedding_provider::none;
+  facts.model = m.shared_model();
+  facts.has_embeddings = m.has_embeddings();
   return facts;
 }
 

@@ -18,6 +18,7 @@ pending_values state_followers::answer(const pending_request& what) const {
   pending_values now{machine_.embedding(), machine_.revision(),
                      machine_.pending_after(what.after, what.key, what.bytes_max, what.alias),
                      machine_.level(), machine_.collections()};
+  now.has_embeddings = machine_.has_embeddings();
   for (const auto& key : what.overwritten)
     now.former.emplace_back(machine_.current(key)).load();
   return now;

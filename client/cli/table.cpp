@@ -141,6 +141,7 @@ std::string status_table(const cluster_status& s) {
     out += "search    indexing " + importer::counted(well.index_lag, "revision") +
            ", which a search waits for\n";
   if (!s.search.model.empty()) out += "model     " + s.search.model + embedding_progress(s) + "\n";
+  if (!s.model_problem.empty()) out += "model     " + s.model_problem + "\n";
   if (s.search.model.empty() && s.search.pending > 0)
     out += "embedding " + std::to_string(s.search.pending) +
            (s.search.pending == 1 ? " value is" : " values are") + " pending\n";

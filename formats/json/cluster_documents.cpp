@@ -93,6 +93,7 @@ std::string cluster_document(const cluster_status& s) {
     out.objects("members", s.members, [&](auto& one) { add_member_status(out, one); });
     out.objects("waiting", s.waiting, [&](auto& one) { add_addresses(out, one); });
     out.member("search").object([&] { add_search_status(out, s.search); });
+    if (!s.model_problem.empty()) out.add("model_problem", s.model_problem);
     out.member("health").object([&] { add_health(out, assess(s)); });
     if (s.by_leader) out.member("leader_health").object([&] { add_health(out, assess_with_leader(s)); });
     out.add("recovered", or_null(s.recovered));

@@ -129,6 +129,7 @@ void embedding_table::set(model_id id, embedding_model model, const key_space& k
   }
   if (model == state_.model) return;
   const auto former = std::exchange(state_, {id, std::move(model)}).model;
+  shared_model_ = std::make_shared<const embedding_model>(state_.model);
   auto& old = *dropped_.emplace_back(std::exchange(content_, std::make_unique<content>()));
   // Collections with a model of their own keep all that they have.
   std::swap(content_->dropped, old.dropped);
@@ -424,6 +425,7 @@ result<void> embedding_table::load(embedding_state state, index_t applied) {
   if (!state.id || state.id.value > applied.value || !state.model.alias.empty())
     return error{errc::corrupt, "a model that was not set by then"};
   state_ = std::move(state);
+  shared_model_ = std::make_shared<const embedding_model>(state_.model);
   return {};
 }
 

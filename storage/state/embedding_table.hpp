@@ -31,6 +31,8 @@ public:
   ~embedding_table();
 
   const embedding_state& state() const { return state_; }
+  /// The model of state(), for other threads; null if none was ever set.
+  const std::shared_ptr<const embedding_model>& shared_model() const { return shared_model_; }
   /// If false, there are neither stored embeddings nor waiting values.
   bool keeps_vectors() const {
     return state_.model.provider != embedding_provider::none || collections_.has_models();
@@ -120,6 +122,7 @@ private:
             const key_space& keys);
 
   embedding_state state_;
+  std::shared_ptr<const embedding_model> shared_model_;
   collection_table collections_;
   std::unique_ptr<content> content_;
   std::vector<std::unique_ptr<content>> dropped_; ///< of former models

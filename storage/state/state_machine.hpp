@@ -147,6 +147,10 @@ public:
   void keep_for_watchers(std::optional<revision_t> floor, watch_kind hub = {});
 
   const embedding_state& embedding() const;
+  /// The model of embedding(), for other threads; null if none was ever set.
+  const std::shared_ptr<const embedding_model>& shared_model() const;
+  /// Whether a value has a stored embedding, of any model.
+  bool has_embeddings() const;
   /// Every value up to this revision has been embedded, or recorded as not embeddable. Equal to revision() if
   /// no value waits for the embedder; decreases only when the model changes, or by retry_embeddings.
   revision_t vector_revision() const;

@@ -95,6 +95,12 @@ scanned_values state_machine::scan(const key_ranges::range& keys, std::size_t by
 const embedding_state& state_machine::embedding() const {
   return parts_->embedding->state();
 }
+const std::shared_ptr<const embedding_model>& state_machine::shared_model() const {
+  return parts_->embedding->shared_model();
+}
+bool state_machine::has_embeddings() const {
+  return parts_->embedding->bytes() > 0;
+}
 revision_t state_machine::vector_revision() const {
   return parts_->embedding->vector_revision(revision());
 }

@@ -13,7 +13,7 @@ void access_listings::accept(const request& r, const access_request& asked, cons
 }
 
 access_listing access_listings::list(const wanted& one) {
-  auto listing = one.table.list(one.asked, one.by);
+  auto listing = one.table.list(one.asked, one.by, ctx_.cluster_level());
   listing.revision = one.revision;
   if (one.asked.own || !one.asked.user.empty()) return listing;
   decltype(answer::body) body = std::move(listing);

@@ -125,6 +125,7 @@ void client_reads::accept(const request& r, const collections_request& c, const 
   ++searches_;
   routed_search routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.who()};
   routed.listing = c;
+  routed.listing->level = ctx_.cluster_level();
   accepted_.searches.push_back(std::move(routed));
 }
 

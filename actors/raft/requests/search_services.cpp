@@ -1,5 +1,9 @@
 #include "actors/raft/requests/search_services.hpp"
 
+#include "actors/raft/members/voters_models.hpp"
+
+#include <spdlog/spdlog.h>
+
 #include <utility>
 
 namespace troupe {
@@ -7,7 +11,7 @@ namespace troupe {
 void search_services::set_available(bool searches, bool embeds) {
   searches_ = searches;
   embeds_ = embeds;
-  reported_leads_ = false;
+  reported_ = {};
   report_leadership();
 }
 
@@ -16,7 +20,25 @@ void search_services::report_leadership() {
   // Before a leader has applied what its predecessors committed, it does not know which model the cluster
   // has.
   bool leads = ctx_.leads() && ctx_.facts.applied >= ctx_.leader_since;
-  if (std::exchange(reported_leads_, leads) != leads) ctx_.out.send(leadership{leads});
+  if (reported_.leads == leads) return;
+  reported_ = leads ? leadership{true, disputed_aliases(ctx_)} : leadership{};
+  ctx_.out.send(reported_);
+}
+
+void search_services::maintain() {
+  if (!ctx_.leads() || ctx_.facts.applied < ctx_.leader_since) return;
+  if (auto disputed = disputed_aliases(ctx_); reported_.leads && disputed != reported_.disputed) {
+    reported_.disputed = std::move(disputed);
+    ctx_.out.send(reported_);
+  }
+  if (ctx_.now_ms < next_handover_ms_ || ctx_.core->transferee()) return;
+  const auto better = voter_with_models_in_force(ctx_);
+  if (!better || ctx_.core->transfer_leadership(better) != raft::transfer_outcome::begun) return;
+  // Writes wait during a transfer, so one that fails or is undone is not repeated at once.
+  next_handover_ms_ = ctx_.now_ms + 10'000;
+  spdlog::warn("raft: transferring the leadership to {}, which has the embedding model in force",
+               better.name);
+  ctx_.schedule_ready();
 }
 
 bool search_services::accepts_search(const request& r, const answer_sink_actor& caller) {

@@ -16,6 +16,9 @@ public:
   /// Tells the embedder when this node begins or ceases to lead. Call after the leader or the applied index
   /// has changed.
   void report_leadership();
+  /// Tells the embedders which models the voters agree on, and hands the leadership to a voter that has the
+  /// models in force if this node lacks them. Call about once a second.
+  void maintain();
 
   /// Returns whether an indexer runs on this node. If not, answers the search with an error.
   bool accepts_search(const request& r, const answer_sink_actor& caller);
@@ -30,7 +33,8 @@ private:
   raft_context& ctx_;
   bool searches_ = false;
   bool embeds_ = false;
-  bool reported_leads_ = false;
+  leadership reported_;
+  std::int64_t next_handover_ms_ = 0;
   search_status status_; ///< as the indexer last reported
 };
 

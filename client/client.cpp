@@ -51,6 +51,7 @@ result<filter_progress> run_to_end(client& store, filter_change change, const cl
     if (seen) seen(change.progress);
     if (change.progress.done) return change.progress;
   }
+  if (!change.misfit.empty()) return failure{failure_kind::conflict, refusal_text(change.refusal())};
   const auto uncertain = why.kind == failure_kind::outcome_unknown ? batch_keys : 0;
   if (change.progress.changed == 0 && uncertain == 0) return why;
   return failure{failure_kind::outcome_unknown, describe_stop(change.progress, uncertain) + why.detail,

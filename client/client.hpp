@@ -83,8 +83,8 @@ public:
   /// applying it twice, set filter_selection::until in both calls.
   result<filter_progress> patch_where(filter_selection selected, std::string_view patch,
                                       const filter_observer& seen = {});
-  /// Gives a key another end, and leaves its value.
-  result<touch_done> touch(std::string key, key_end end = {});
+  /// Gives a key another end, and leaves its value. key_end{} removes the expiry.
+  result<touch_done> touch(std::string key, key_end end);
   /// Writes all or nothing, at one revision.
   result<revision_t> bulk(std::vector<put_operation> puts, std::vector<std::string> deletes = {});
   /// `succeeded` in the result tells which branch ran. The results of its operations may be missing;

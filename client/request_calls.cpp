@@ -113,8 +113,10 @@ result<call> call_of(increment_request r) {
 }
 
 result<call> call_of(touch_request r) {
+  if (!r.end)
+    return failure{failure_kind::invalid, "a touch needs an end; to remove the expiry, give key_end{}"};
   transaction t;
-  t.success.emplace_back(touch_operation{std::move(r.key), r.end});
+  t.success.emplace_back(touch_operation{std::move(r.key), *r.end});
   return call{.body = std::move(t)};
 }
 

@@ -88,7 +88,7 @@ struct patch_done {
 /// Gives a key another end, and leaves its value.
 struct touch_request {
   std::string key;
-  key_end end = {};
+  std::optional<key_end> end = {}; ///< required; key_end{} removes the expiry
 };
 struct touch_done {
   revision_t revision;

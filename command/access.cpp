@@ -259,28 +259,29 @@ result<void> validate(const access_change& change) {
   return std::visit([](auto& what) { return check_change(what); }, change.what);
 }
 
-definition_tag tag_of(const access_role& role) {
-  fingerprint print;
-  add_to_tag(print, role.read);
-  add_to_tag(print, role.write);
+definition_tag tag_of(const access_role& role, feature_level level) {
+  tag_builder print{level};
+  print.strings(role.read);
+  print.strings(role.write);
   for (const auto* ranges : {&role.read_ranges, &role.write_ranges}) {
     print.number(ranges->size());
     for (const auto& one : *ranges)
-      add_to_tag(print, std::array<std::string_view, 2>{one.start, one.end});
+      print.strings(std::array<std::string_view, 2>{one.start, one.end});
   }
   for (const auto one : role.cluster)
     print.number(static_cast<std::uint64_t>(one));
-  return tag_from(print);
+  return print.tag();
 }
 
-definition_tag tag_of(const std::vector<std::string>& roles, const std::optional<password_hash>& password) {
-  fingerprint print;
-  add_to_tag(print, roles);
+definition_tag tag_of(const std::vector<std::string>& roles, const std::optional<password_hash>& password,
+                      feature_level level) {
+  tag_builder print{level};
+  print.strings(roles);
   // Each password has a random salt of its own.
   if (password)
     for (const auto byte : password->salt)
       print.number(byte);
-  return tag_from(print);
+  return print.tag();
 }
 
 std::string describe(const access_change& change) {

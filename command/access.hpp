@@ -234,9 +234,10 @@ result<void> validate_name(std::string_view name, std::string_view of);
 result<void> validate_user_or_role(std::string_view name, std::string_view of);
 /// Checks names, times and the limits of command/limits.hpp; errc::invalid_argument.
 result<void> validate(const access_change& change);
-definition_tag tag_of(const access_role& role);
+definition_tag tag_of(const access_role& role, feature_level level);
 /// The tag of a user. It changes with the password, and tells nothing about that.
-definition_tag tag_of(const std::vector<std::string>& roles, const std::optional<password_hash>& password);
+definition_tag tag_of(const std::vector<std::string>& roles, const std::optional<password_hash>& password,
+                      feature_level level);
 /// For the audit log: one line, without secrets.
 std::string describe(const access_change& change);
 
@@ -274,6 +275,8 @@ struct access_listing {
   std::vector<user_status> users;             ///< by name
   std::vector<token_status> tokens;           ///< by id
   std::vector<signing_key> signing_keys = {}; ///< by user and id. Part of feature level 29
+  /// The level in force, on which the tags of the roles depend. Part of feature level 31.
+  feature_level level = feature_level_floor;
   /// Set if the caller has asked for its own access with this token. The only role is then what the token may
   /// read. Never encoded.
   std::shared_ptr<const signed_token> own_token = {};

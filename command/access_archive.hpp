@@ -150,6 +150,7 @@ void serialize(Archive& ar, access_listing& v, unsigned level) {
   ar& v.users;
   ar& v.tokens;
   if (level >= levels::signing_keys) ar& v.signing_keys;
+  if (level >= levels::checked_writes) ar& v.level;
 }
 
 } // namespace troupe

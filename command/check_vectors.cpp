@@ -27,6 +27,12 @@ bool has_client_vectors(const transaction& write) {
   });
 }
 
+error would_drop_vector(std::string_view key) {
+  auto why = takes_no_vector(key);
+  why.detail += ". To write the values without their vectors, add vector=drop (--drop-vector)";
+  return why;
+}
+
 result<void> check_vectors(const put_embedding_operation& op, const embedding_model& model) {
   if (!model.clients_make_vectors() || op.outcome != embedding_outcome::embedded) return {};
   if (const auto size = dimension_of(op.vectors.view()); size != model.dimension)

@@ -10,6 +10,9 @@ namespace troupe {
 /// Whether it stores or keeps a client's vector.
 bool has_client_vectors(const transaction& write);
 
+/// For loaders, which refuse a client's vector that its key would not take, unless they are told to drop it.
+error would_drop_vector(std::string_view key);
+
 /// All vectors pass unless clients make those of the model.
 result<void> check_vectors(const put_embedding_operation& op, const embedding_model& model);
 result<void> check_vectors(const put_operation& op, const embedding_model& model);

@@ -174,15 +174,19 @@ void fill_kept_settings(collection_change& change, const collection_settings* pr
   if (!change.settings || present == nullptr) return;
   for (const auto& one : named_settings)
     if ((kept & setting_named(one.name)) != 0) one.copy(*present, *change.settings);
+  auto& model = change.settings->model;
+  if ((kept & metric_setting) != 0 && model && model->clients_make_vectors() && present->model &&
+      present->model->clients_make_vectors())
+    model->metric = present->model->metric;
 }
 
-definition_tag tag_of(const collection_settings& settings) {
+definition_tag tag_of(const collection_settings& settings, feature_level level) {
   const auto& s = settings;
-  fingerprint print;
+  tag_builder print{level};
   const auto tie_break = s.tie_break ? tie_break_text(*s.tie_break) : "";
-  add_to_tag(print, std::array<std::string_view, 4>{s.prefix, s.language, tie_break, s.collation});
+  print.strings(std::array<std::string_view, 4>{s.prefix, s.language, tie_break, s.collation});
   for (const auto* list : {&s.fields, &s.embedded_fields, &s.synonyms, &s.geo, &s.html, &s.infix, &s.boosts})
-    add_to_tag(print, *list);
+    print.strings(*list);
   for (const bool flag : {s.index, s.embed, s.html_text, s.model.has_value()})
     print.number(flag ? 1 : 0);
   if (s.model) {
@@ -193,10 +197,10 @@ definition_tag tag_of(const collection_settings& settings) {
   for (const auto& rule : s.rules) {
     print.bytes(rule.query);
     print.number(rule.contains ? 1 : 0);
-    add_to_tag(print, rule.pin);
-    add_to_tag(print, rule.hide);
+    print.strings(rule.pin);
+    print.strings(rule.hide);
   }
-  return tag_from(print);
+  return print.tag();
 }
 
 bool needs_level_16(const collection_settings& s) {
@@ -206,7 +210,8 @@ bool needs_level_16(const collection_settings& s) {
 
 result<void> validate(const collection_change& change) {
   if (auto ok = validate_name(change.name, "a collection"); !ok || !change.settings) return ok;
-  if (change.kept > all_settings) return error{errc::invalid_argument, "an unknown setting is to be kept"};
+  if (change.kept > (all_settings | metric_setting))
+    return error{errc::invalid_argument, "an unknown setting is to be kept"};
   const auto& s = *change.settings;
   if (s.prefix.size() > limits::collection_prefix_bytes_max)
     return wrong_setting("prefix",

@@ -55,6 +55,8 @@ struct collection_settings {
 /// Some of the members of collection_settings, one bit for each; see setting_named(). The model has none.
 using setting_set = std::uint32_t;
 inline constexpr setting_set all_settings = (1U << 14) - 1;
+/// In collection_change::kept: vectors from clients keep their metric. Part of feature level 31.
+inline constexpr setting_set metric_setting = all_settings + 1;
 
 /// Returns the setting with this name in JSON, such as "tie_break"; 0 if there is none. "embed" stands for
 /// both `embed` and `embedded_fields`.
@@ -80,7 +82,7 @@ struct collection_change {
 
 /// Checks names, the language and the limits of command/limits.hpp; errc::invalid_argument.
 result<void> validate(const collection_change& change);
-definition_tag tag_of(const collection_settings& settings);
+definition_tag tag_of(const collection_settings& settings, feature_level level);
 bool needs_level_16(const collection_settings& settings);
 /// Replaces the settings that the change keeps by those of `present`, unless that is null, and clears `kept`.
 void fill_kept_settings(collection_change& change, const collection_settings* present);
@@ -100,6 +102,7 @@ struct collections_request {
   std::string name = {};         ///< only this one; empty: all
   bool filter_fields = false;    ///< for the node's own routes. Never encoded, nor is what it asks for
   std::string token_filter = {}; ///< as in search_request
+  feature_level level = feature_level_newest; ///< in force, for the tags. The node sets it. Never encoded
 
   friend bool operator==(const collections_request&, const collections_request&) = default;
 };
@@ -129,7 +132,7 @@ struct collection_status {
   std::vector<std::string> warnings = {}; ///< of settings that do not work as they were meant to
   model_id model = {}; ///< what an embedding by its named model has to name. Part of feature level 22
   std::optional<typed_fields> filter_fields = {};
-  /// Never encoded. It is tag_of_absent if a part of the settings is withheld.
+  /// It is tag_of_absent if a part of the settings is withheld. Part of feature level 31.
   definition_tag tag = tag_of_absent;
 
   /// From 0 to 1; 1 only if ready.

@@ -86,7 +86,7 @@ void serialize(Archive& ar, collections_request& v, unsigned) {
   ar& v.name;
 }
 template <class Archive>
-void serialize(Archive& ar, collection_status& v, unsigned) {
+void serialize(Archive& ar, collection_status& v, unsigned level) {
   ar& v.name;
   ar& v.settings;
   ar& v.documents;
@@ -96,6 +96,7 @@ void serialize(Archive& ar, collection_status& v, unsigned) {
   ar& v.memory_bytes;
   ar& v.warnings;
   ar& v.model;
+  if (level >= levels::checked_writes) ar& v.tag;
 }
 template <class Archive>
 void serialize(Archive& ar, collection_listing& v, unsigned) {

@@ -61,9 +61,10 @@ public:
   index_t others_embedded_since() const { return others_since_; }
 
   /// Whether the collection has the tag that the change requires, if it requires one.
-  bool has_tag_for(const collection_change& change) const {
+  bool has_tag_for(const collection_change& change, feature_level level) const {
     const auto* row = named(change.name);
-    return !change.if_tag || tag_holds(change.if_tag, row != nullptr ? tag_of(row->settings) : tag_of_absent);
+    return !change.if_tag ||
+           tag_holds(change.if_tag, row != nullptr ? tag_of(row->settings, level) : tag_of_absent);
   }
   /// Fills in the settings that a change keeps, and judges it: the code of the result is `applied`,
   /// `settings_conflict` or `exposes_keys`. It does not matter whether the collection has keys, since a

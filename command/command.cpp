@@ -70,6 +70,7 @@ struct format_of_body {
     return command_format_version_signing_keys;
   }
   format_version operator()(const collection_change& change) const {
+    if ((change.kept & metric_setting) != 0) return command_format_version_kept_metric;
     if (change.if_tag) return command_format_version_tags;
     if (change.kept != 0 || change.expose_keys) return command_format_version_level_25;
     if (change.drop_vectors || (change.settings && change.settings->model))

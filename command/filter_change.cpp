@@ -60,49 +60,84 @@ operation change_of(const filter_change& change, filter_steps steps, const std::
   return merge_patch_operation{key, *change.patch, limits::command_bytes_max};
 }
 
+bool may_add_stray_member(const filter_change& change, filter_steps steps) {
+  if (steps == nullptr) return change.patch && has_dotted_name(change.patch->view());
+  return std::ranges::any_of(
+      *steps, [](const patch_step& step) { return !step.path.empty() && step.path.back().contains('.'); });
+}
+
+bool is_json_object(const search_hit& hit) {
+  return hit.type == media_type::json && begins_json_object(hit.value.view());
+}
+
+/// Applies either kind of patch to a copy of the value. Of a merge patch it tells only whether it misfits.
+patched_json try_patch(const filter_change& change, filter_steps steps, const search_hit& hit) {
+  if (steps != nullptr) return patch_json(hit.value.view(), *steps, limits::command_bytes_max);
+  auto misfit = merge_json(hit.value.view(), change.patch->view(), 0).misfit;
+  return {misfit.empty() ? outcome::applied : outcome::patch_misfits, {}, std::move(misfit)};
+}
+
 /// Returns what will keep the patch from changing a value, other than a `test`. May be empty.
-std::string foreseen_trouble(const filter_change& change, const search_hit& hit, const patched_json* tried) {
-  if (tried == nullptr) {
-    const auto misfit = merge_json(hit.value.view(), change.patch->view(), 0).misfit;
-    return misfit.empty() ? "" : "patch: it will be refused, because " + misfit;
-  }
-  if (tried->code == outcome::applied || tried->code == outcome::test_failed) return {};
-  if (tried->code == outcome::path_misfits) return "patch: it does not fit some values: " + tried->cause;
+std::string foreseen_trouble(const filter_change& change, const search_hit& hit, const patched_json& tried) {
+  if (tried.code == outcome::applied || tried.code == outcome::test_failed) return {};
+  if (tried.code == outcome::patch_misfits && change.selected.dry_run)
+    return "patch: it will be refused, because " + tried.cause;
+  if (tried.code == outcome::path_misfits || tried.code == outcome::patch_misfits)
+    return "patch: it does not fit some values: " + tried.cause;
   return "patch: it will be refused for " + quoted_key(hit.key) + ": " +
-         std::string{explain_refusal(tried->code).value().text};
+         std::string{explain_refusal(tried.code).value().text};
+}
+
+/// Looks for a stray member in the next page of the matches. After the last page, the change begins.
+bool check_next_page(filter_change& change, filter_steps steps, const filter_change::lister& list) {
+  auto page = list(next_listing(change, steps));
+  if (!page) return false;
+  for (const auto& hit : page->hits) {
+    if (is_too_new(change, hit) || !is_json_object(hit)) continue;
+    if (const auto tried = try_patch(change, steps, hit); tried.code == outcome::patch_misfits) {
+      change.misfit = "for the key " + quoted_key(hit.key) + ", " + tried.cause;
+      return false;
+    }
+  }
+  change.progress.now_ms = page->now_ms;
+  change.progress.is_checked = page->cursor.empty();
+  change.progress.next_key = std::move(page->cursor);
+  return true;
 }
 
 struct filter_batch {
   transaction write;
-  std::uint64_t unfit = 0; ///< values that are left out, because the JSON Patch fails on them
+  std::uint64_t unfit = 0; ///< values that are left out, because the patch fails on them
 };
 
-/// Cuts the page where the batch is full. It warns of a JSON Patch whose paths do not fit, and in a dry run
+/// Cuts the page where the batch is full. It warns of a patch that does not fit a value, and in a dry run
 /// also of a patch that would be refused.
 ///
-/// A JSON Patch is tried on each value here, since one failure would refuse the whole batch. The compares see
-/// to it that the log finds the same values.
+/// A patch that can fail is tried on each value here, since one failure would refuse the whole batch. The
+/// compares see to it that the log finds the same values.
 filter_batch batch_of_page(const filter_change& change, filter_steps steps, search_result& page) {
   filter_batch out;
   std::size_t bytes = 0;
   std::size_t work = 0;
   const bool needs_objects = change.patch || change.selected.strict;
+  const bool may_fail = steps != nullptr || may_add_stray_member(change, steps);
   for (std::size_t i = 0; i < page.hits.size(); ++i) {
     const auto& hit = page.hits[i];
     if (is_too_new(change, hit)) continue;
-    if (needs_objects && !(hit.type == media_type::json && begins_json_object(hit.value.view()))) continue;
+    if (needs_objects && !is_json_object(hit)) continue;
     bytes += bytes_in_batch(change, hit.key);
     std::optional<patched_json> tried;
-    if (steps != nullptr) tried = patch_json(hit.value.view(), *steps, limits::command_bytes_max);
+    if (may_fail) tried = try_patch(change, steps, hit);
     work += tried ? tried->work : 0;
     if ((bytes > change.batch_bytes_max || work > patch_work::bytes_max / 2) && i > 0) {
       page.cursor = hit.key;
       page.hits.resize(i);
       break;
     }
-    const bool misfits = tried && tried->code == outcome::path_misfits;
-    if (change.patch && (change.selected.dry_run || misfits))
-      if (auto trouble = foreseen_trouble(change, hit, tried ? &*tried : nullptr); !trouble.empty())
+    const bool misfits =
+        tried && (tried->code == outcome::path_misfits || tried->code == outcome::patch_misfits);
+    if (tried && (change.selected.dry_run || misfits))
+      if (auto trouble = foreseen_trouble(change, hit, *tried); !trouble.empty())
         page.warnings.push_back(std::move(trouble));
     if (misfits || (tried && tried->code == outcome::test_failed)) {
       ++out.unfit;
@@ -140,6 +175,8 @@ bool filter_change::step(const lister& list, const writer& write) {
   // problem_of_filter_patch() has accepted the patch, so only a merge patch is not read here.
   const auto read = read_json_patch(patch ? patch->view() : "");
   const filter_steps steps = read ? &*read : nullptr;
+  progress.is_checked = progress.is_checked || selected.dry_run || !may_add_stray_member(*this, steps);
+  if (!progress.is_checked) return check_next_page(*this, steps, list);
   for (unsigned attempts = 0;;) {
     auto page = list(next_listing(*this, steps));
     if (!page) return false;

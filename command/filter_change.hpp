@@ -32,6 +32,9 @@ struct filter_progress {
   bool done = false;
   std::string next_key;    ///< the keys before it are done
   std::int64_t now_ms = 0; ///< what the filter has taken for now since the first page
+  /// False while the matches are still being tried with a patch that could add a stray member. Nothing is
+  /// written before that.
+  bool is_checked = false;
 
   static constexpr std::size_t first_keys_max = 10;
   static constexpr std::size_t warnings_max = 20;
@@ -59,9 +62,15 @@ struct filter_change {
   std::size_t batch_bytes_max = std::size_t{256} << 10; ///< unless it has only one key
   filter_progress progress = {};
   std::uint32_t batch_keys = batch_keys_max; ///< fewer after a conflict
+  std::string misfit = {};                   ///< why the patch is refused before anything is written
 
-  /// Changes the next batch. False: `list` or `write` has failed, and it may be called again.
+  /// Checks or changes the next batch. False: `misfit` is set, or else `list` or `write` has failed, and it
+  /// may be called again.
   bool step(const lister& list, const writer& write);
+  /// Returns `misfit` as a node would have answered.
+  command_result refusal() const {
+    return {.code = outcome::patch_misfits, .revision = {}, .session = {}, .results = {}, .cause = misfit};
+  }
 };
 
 } // namespace troupe

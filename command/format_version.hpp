@@ -40,7 +40,8 @@ inline constexpr format_version command_format_version_level_26 = 21; ///< what 
 inline constexpr format_version command_format_version_tags = 22;     ///< a change with a definition_tag
 inline constexpr format_version command_format_version_signing_keys = 23;
 inline constexpr format_version command_format_version_json_patch = 24;
-inline constexpr format_version command_format_version_newest = command_format_version_json_patch;
+inline constexpr format_version command_format_version_kept_metric = 25;
+inline constexpr format_version command_format_version_newest = command_format_version_kept_metric;
 
 /// The feature level that brought a version; above feature_level_newest for one of a later build.
 constexpr feature_level level_of_format(format_version version) {
@@ -65,6 +66,7 @@ constexpr feature_level level_of_format(format_version version) {
   case command_format_version_tags: return levels::definition_tags;
   case command_format_version_signing_keys: return levels::signing_keys;
   case command_format_version_json_patch: return levels::json_patch;
+  case command_format_version_kept_metric: return levels::checked_writes;
   default:
     return version <= command_format_version_level ? feature_level_first
                                                    : std::numeric_limits<feature_level>::max();

@@ -1,6 +1,7 @@
 #include "command/json_draft.hpp"
 
 #include "base/json_cursor.hpp"
+#include "command/mistaken_patch.hpp"
 
 #include <format>
 #include <list>
@@ -126,6 +127,13 @@ std::string member_head(std::string_view name) {
   return head + "\":";
 }
 
+/// Visits what a name has before each of its dots.
+template <class Visitor>
+void for_each_head(std::string_view name, patch_work& work, const Visitor& visit) {
+  for (auto dot = name.find('.'); dot != name.npos && work.spend(dot); dot = name.find('.', dot + 1))
+    visit(name.substr(0, dot));
+}
+
 std::string describe_parent(json_path path) {
   return path.size() == 1 ? "the value" : describe_path(path.first(path.size() - 1));
 }
@@ -141,13 +149,16 @@ void json_draft::container_deleter::operator()(container* opened) const {
   std::default_delete<container>{}(opened);
 }
 
-json_draft::json_draft(std::string_view value, std::span<const patch_step> steps, patch_work& work)
+json_draft::json_draft(std::string_view value, std::span<const patch_step> steps, patch_work& work,
+                       bool sees_strays)
     : work_(work) {
   path_tree paths;
   for (const auto& step : steps)
     for (const auto* path : {&step.path, &step.from}) {
       paths.add(*path);
       names_.insert(path->begin(), path->end());
+      if (sees_strays && path == &step.path && !path->empty())
+        for_each_head(path->back(), work_, [this](std::string_view head) { names_.insert(head); });
     }
   work_.spend(value.size());
   json_cursor in{value};
@@ -297,6 +308,22 @@ bool json_draft::add(json_path path, node value) {
     parent->members.emplace(token, std::prev(parent->parts.end()));
   }
   return true;
+}
+
+std::string json_draft::stray_member(json_path path) {
+  if (path.empty() || !path.back().contains('.')) return {};
+  const std::string_view name = path.back();
+  const auto* parent = open_parent(path, purpose::reading);
+  if (parent == nullptr || parent->members.contains(name)) return {};
+  std::string why;
+  for_each_head(name, work_, [&](std::string_view head) {
+    const auto [first, end] = parent->members.equal_range(head);
+    if (first == end || !why.empty()) return;
+    const auto& beside = std::prev(end)->second->value;
+    if (beside.opened || beside.text.starts_with('{') || beside.text.starts_with('['))
+      why = describe_stray_member(name, head) + "; in a path, write / for the dot";
+  });
+  return why;
 }
 
 std::optional<json_draft::node> json_draft::take(json_path path) {

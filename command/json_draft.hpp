@@ -34,7 +34,8 @@ public:
   enum class purpose : std::uint8_t { reading, writing };
 
   /// Reads the value once, and opens on the way what the paths of the steps lead through.
-  json_draft(std::string_view value, std::span<const patch_step> steps, patch_work& work);
+  /// stray_member() needs `sees_strays`.
+  json_draft(std::string_view value, std::span<const patch_step> steps, patch_work& work, bool sees_strays);
 
   /// If not, no other function may be called.
   bool is_json() const { return is_json_; }
@@ -47,6 +48,9 @@ public:
   bool add(json_path path, node value);
   /// Removes a member or an element. Precondition: the path is not empty.
   std::optional<node> take(json_path path);
+
+  /// Returns why add() would make a stray member (command/mistaken_patch.hpp), or an empty text.
+  std::string stray_member(json_path path);
 
   const std::string& misfit() const { return misfit_; }
   bool has_dropped_namesakes() const { return has_dropped_namesakes_; }

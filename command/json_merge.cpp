@@ -7,6 +7,7 @@
 
 #include "base/json_cursor.hpp"
 #include "command/key_ranges.hpp"
+#include "command/mistaken_patch.hpp"
 
 #include <list>
 #include <map>
@@ -28,6 +29,9 @@ struct patch_node {
   bool has_dotted_names = false;
 
   bool removes() const { return text == "null"; }
+  bool has_dotted_names_within() const {
+    return has_dotted_names || std::ranges::any_of(members, &patch_node::has_dotted_names_within);
+  }
   bool may_add_strings() const {
     return has_quotes(text) || std::ranges::any_of(members, &patch_node::may_add_strings);
   }
@@ -77,15 +81,14 @@ struct target_node::part {
 
 using patched_members = std::map<const patch_node*, std::list<target_node::part>::iterator>;
 
-/// Filters name a nested field as "stock.shop". In a patch, that name adds a member beside "stock". Returns a
-/// text if the patch has such a name for one of these objects and arrays, unless the value has that member.
+/// Returns a text if the patch would add a stray member beside one of these objects and arrays.
 std::string stray_member(const patch_node& patch, const std::map<std::string, bool>& is_array_by_name,
                          const patched_members& patched) {
   for (const auto& [head, is_array] : is_array_by_name) {
     const auto end = patch.places.lower_bound(head + static_cast<char>('.' + 1));
     for (auto one = patch.places.lower_bound(head + '.'); one != end; ++one) {
       if (patched.contains(&patch.members[one->second])) continue;
-      return quoted_key(one->first) + " names a member with a dot, and would not change " + quoted_key(head) +
+      return describe_stray_member(one->first, head) +
              (is_array ? "; a patch replaces a whole array"
                        : "; write {" + quoted_key(head) + ": {" +
                              quoted_key(one->first.substr(head.size() + 1)) + ": ...}}");
@@ -200,6 +203,11 @@ merged_json merge_json(std::string_view value, std::string_view patch_text, std:
   append_merged(out.bytes, target, *patch, bytes_max);
   if (out.bytes.size() > bytes_max) out.code = outcome::value_too_large;
   return out;
+}
+
+bool has_dotted_name(std::string_view patch_text) {
+  const auto patch = read_whole_patch(patch_text);
+  return patch && patch->has_dotted_names_within();
 }
 
 std::vector<std::string> fields_set_by(std::string_view patch_text) {

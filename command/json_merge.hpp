@@ -22,6 +22,9 @@ struct merged_json {
 /// Applies a patch to a value, which is "null" for an absent key.
 merged_json merge_json(std::string_view value, std::string_view patch, std::size_t bytes_max);
 
+/// Returns whether the patch has a name with a dot, which may be that of a stray member.
+bool has_dotted_name(std::string_view patch);
+
 /// Returns the paths of the fields that a patch sets, as filters name them: at most
 /// limits::patched_fields_max, and none if the patch is no JSON.
 std::vector<std::string> fields_set_by(std::string_view patch);

@@ -17,8 +17,8 @@ namespace {
 /// Carries out the steps of one patch. Each function returns outcome::applied, or why it has failed.
 class patch_run {
 public:
-  patch_run(json_draft& draft, patch_work& work, std::size_t bytes_max)
-      : draft_(draft), work_(work), bytes_max_(bytes_max) {}
+  patch_run(json_draft& draft, patch_work& work, std::size_t bytes_max, bool refuses_strays)
+      : draft_(draft), work_(work), bytes_max_(bytes_max), refuses_strays_(refuses_strays) {}
 
   outcome apply(const patch_step& step) {
     using enum patch_step::kind;
@@ -50,6 +50,8 @@ private:
 
   outcome add_value(json_path path, json_draft::node value, std::size_t nesting) {
     if (path.size() + nesting > json_patch_operation::depth_max) return outcome::value_too_deep;
+    if (auto stray = refuses_strays_ ? draft_.stray_member(path) : ""; !stray.empty())
+      return fail(outcome::patch_misfits, std::move(stray));
     return draft_.add(path, std::move(value)) ? outcome::applied : misfit();
   }
 
@@ -119,15 +121,16 @@ private:
   json_draft& draft_;
   patch_work& work_;
   std::size_t bytes_max_;
+  bool refuses_strays_;
   std::string reason_;
   bool keeps_strings_ = true;
 };
 
 patched_json run_steps(std::string_view value, std::span<const patch_step> steps, std::size_t bytes_max,
-                       patch_work& work) {
-  json_draft draft{value, steps, work};
+                       patch_work& work, bool refuses_strays) {
+  json_draft draft{value, steps, work, refuses_strays};
   if (!draft.is_json()) return {outcome::not_json};
-  patch_run run{draft, work, bytes_max};
+  patch_run run{draft, work, bytes_max, refuses_strays};
   for (std::size_t i = 0; i < steps.size() && !work.exceeded(); ++i)
     if (const auto code = run.apply(steps[i]); code != outcome::applied)
       return {code, {}, describe_step(steps[i], i) + (run.reason().empty() ? "" : ": " + run.reason())};
@@ -143,9 +146,10 @@ bool is_element_token(const std::string& token) {
 
 } // namespace
 
-patched_json patch_json(std::string_view value, std::span<const patch_step> steps, std::size_t bytes_max) {
+patched_json patch_json(std::string_view value, std::span<const patch_step> steps, std::size_t bytes_max,
+                        feature_level level) {
   patch_work work;
-  auto out = run_steps(value, steps, bytes_max, work);
+  auto out = run_steps(value, steps, bytes_max, work, level >= levels::checked_writes);
   if (work.exceeded())
     out = {outcome::scan_too_large, {}, "the operations read or copy large parts of the value too often"};
   out.work = work.spent();

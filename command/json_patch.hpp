@@ -7,13 +7,15 @@
 // Beyond the RFC, {"op":"incr","path":P,"value":N} adds N to a number, as decimal_sum() does. A member that
 // is missing is created with the value N.
 
+#include "base/feature_level.hpp"
 #include "command/json_patch_steps.hpp"
 #include "command/outcome.hpp"
 
 namespace troupe {
 
 struct patched_json {
-  /// Or not_json, test_failed, path_misfits, value_too_deep, value_too_large or scan_too_large.
+  /// Or not_json, test_failed, path_misfits, patch_misfits, value_too_deep, value_too_large or
+  /// scan_too_large.
   outcome code = outcome::applied;
   std::string bytes = {};
   std::string cause = {};        ///< for people: the step that has failed, and why
@@ -22,7 +24,8 @@ struct patched_json {
 };
 
 /// Applies the steps in their order. `bytes_max` bounds the result, and each value that is copied.
-patched_json patch_json(std::string_view value, std::span<const patch_step> steps, std::size_t bytes_max);
+patched_json patch_json(std::string_view value, std::span<const patch_step> steps, std::size_t bytes_max,
+                        feature_level level = feature_level_newest);
 
 struct patch_forecast {
   std::size_t work = 0;   ///< in bytes of JSON that are read, the patch included

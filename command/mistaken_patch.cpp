@@ -1,6 +1,7 @@
 #include "command/mistaken_patch.hpp"
 
 #include "command/json_patch_steps.hpp"
+#include "command/key_ranges.hpp"
 
 namespace troupe {
 
@@ -13,6 +14,10 @@ std::string problem_of_merge_patch(std::string_view patch) {
            "are "
            "named op and path, use the operation add for each";
   return {};
+}
+
+std::string describe_stray_member(std::string_view name, std::string_view head) {
+  return quoted_key(name) + " names a member with a dot, and would not change " + quoted_key(head);
 }
 
 } // namespace troupe

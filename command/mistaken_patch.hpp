@@ -10,4 +10,9 @@ namespace troupe {
 /// to it.
 std::string problem_of_merge_patch(std::string_view patch);
 
+/// Filters name a nested field as "stock.shop". In a patch, that name would add a *stray member* beside
+/// "stock". Every kind of patch refuses a new member whose `name` has, before one of its dots, the name
+/// `head` of an object or array beside it. Returns the reason, without the spelling that works.
+std::string describe_stray_member(std::string_view name, std::string_view head);
+
 } // namespace troupe

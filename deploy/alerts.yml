@@ -405,7 +405,7 @@ groups:
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 30
+        expr: max by (job) (troupe_feature_level) < 31
         for: 3d
         labels: { severity: info }
         annotations:

@@ -71,12 +71,14 @@ failure placed_in_file(const bulk_item& item, const failure& why) {
 
 result<bulk_file> transaction_of(const std::vector<bulk_item>& items) {
   bulk_file file;
+  file.has_only_model_vectors = true;
   auto& write = file.write;
   std::vector<operation> deletes;
   for (const auto& item : items) {
     auto line = operations_from_line(item.text);
     if (!line) return placed_in_file(item, line.error());
     file.superseded_vectors += line->vector_superseded ? 1 : 0;
+    if (!line->vector_of_model && line->operations.size() > 1) file.has_only_model_vectors = false;
     const bool deletes_key = std::holds_alternative<delete_operation>(line->operations.front());
     std::ranges::move(line->operations, std::back_inserter(deletes_key ? deletes : write.success));
   }

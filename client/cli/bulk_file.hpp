@@ -13,6 +13,7 @@ namespace troupe::client {
 struct bulk_file {
   transaction write;
   std::uint64_t superseded_vectors = 0; ///< see line_write
+  bool has_only_model_vectors = false;  ///< Its vectors, if any, are from a dump and can be made again.
 };
 
 /// Parses the body of POST /v1/bulk, or what operations_from_line() takes: one on each line, an array of

@@ -28,7 +28,7 @@ struct collection_arguments {
   std::string rules_file;
   std::string model;
   std::optional<std::uint32_t> dimension;
-  std::string metric = "cosine";
+  std::string metric; ///< empty: the one that the collection has
   bool default_model = false;
   bool drop_vectors = false;
   bool expose_keys = false;
@@ -52,8 +52,8 @@ setting_set given_settings(const CLI::App& put) {
   return given;
 }
 
-result<std::vector<query_rule>> rules_from(const collection_arguments& a) {
-  std::vector<query_rule> rules;
+/// `rules`: those that stay, except for the pins and the hidden keys of the queries that the options name.
+result<std::vector<query_rule>> rules_from(const collection_arguments& a, std::vector<query_rule> rules) {
   if (!a.rules_file.empty()) {
     const auto text = read_text(a.rules_file, "FILE", {});
     if (!text) return text.error();
@@ -67,24 +67,48 @@ result<std::vector<query_rule>> rules_from(const collection_arguments& a) {
         std::ranges::find_if(rules, [&](auto& one) { return one.query == query && !one.contains; });
     return same != rules.end() ? *same : rules.emplace_back(query_rule{query});
   };
+  if (a.rules_file.empty()) {
+    for (const auto& [query, key] : a.pins)
+      rule_for(query).pin.clear();
+    for (const auto& [query, key] : a.hides)
+      rule_for(query).hide.clear();
+  }
   for (const auto& [query, key] : a.pins)
     rule_for(query).pin.push_back(key);
   for (const auto& [query, key] : a.hides)
     rule_for(query).hide.push_back(key);
+  // A key cannot be both, so the option that is given moves it.
+  const auto give_way = [&](const auto& given, const auto& opposite,
+                            std::vector<std::string> query_rule::*list) {
+    for (const auto& one : given)
+      if (!std::ranges::contains(opposite, one)) std::erase(rule_for(one.first).*list, one.second);
+  };
+  give_way(a.pins, a.hides, &query_rule::hide);
+  give_way(a.hides, a.pins, &query_rule::pin);
   return rules;
 }
 
-result<collection_settings> settings_from(const collection_arguments& a) {
+bool edits_rules(const collection_arguments& a) {
+  return a.rules_file.empty() && !(a.pins.empty() && a.hides.empty()) &&
+         !std::ranges::contains(a.resets, "rules");
+}
+
+vector_metric metric_from(const collection_arguments& a, const collection_settings& present) {
+  if (!a.metric.empty())
+    return static_cast<vector_metric>(std::ranges::find(metric_names, a.metric) - metric_names.begin());
+  return present.model && present.model->clients_make_vectors() ? present.model->metric
+                                                                : vector_metric::cosine;
+}
+
+/// `present`: the settings of the collection, as far as options change only a part of one.
+result<collection_settings> settings_from(const collection_arguments& a, const collection_settings& present) {
   auto settings = a.settings;
   settings.prefix = a.prefix.value_or(a.name + "/");
   settings.index = !a.no_index;
   settings.embed = !a.no_embed;
   if (a.default_model || std::ranges::count(a.resets, "model") > 0 || !a.model.empty())
     settings.model = named_model(a.model);
-  if (a.dimension)
-    settings.model =
-        client_vectors(*a.dimension, static_cast<vector_metric>(std::ranges::find(metric_names, a.metric) -
-                                                                metric_names.begin()));
+  if (a.dimension) settings.model = client_vectors(*a.dimension, metric_from(a, present));
   if (!a.synonyms_file.empty()) {
     const auto text = read_text(a.synonyms_file, "FILE", {});
     if (!text) return text.error();
@@ -92,7 +116,7 @@ result<collection_settings> settings_from(const collection_arguments& a) {
     for (std::string line; std::getline(lines, line);)
       settings.synonyms.push_back(line.ends_with('\r') ? line.substr(0, line.size() - 1) : line);
   }
-  auto rules = rules_from(a);
+  auto rules = rules_from(a, edits_rules(a) ? present.rules : std::vector<query_rule>{});
   if (!rules) return rules.error();
   settings.rules = *std::move(rules);
   if (a.tie_break.empty()) return settings;
@@ -107,18 +131,41 @@ exit_code show_collection_change(const cli_options& o, const result<command_resu
   return show_change(o, (o.json_output ? net::collection_changed_document(*done) : "done") + "\n");
 }
 
+/// Options that change a part of a setting need the rest of it. So that nobody's change is lost, the
+/// collection must then be as it was read.
+result<command_result> put_collection(client& store, const collection_arguments& a, setting_set kept) {
+  collection_change change{a.name, {}, a.drop_vectors, kept, a.expose_keys};
+  collection_settings present;
+  if (edits_rules(a) || (a.dimension && a.metric.empty())) {
+    const auto listing = store.collections(a.name);
+    if (!listing) return listing.error();
+    for (const auto& found : listing->collections) {
+      present = found.settings;
+      if (found.tag != tag_of_absent) change.if_tag = found.tag;
+    }
+    if (edits_rules(a) && !present.rules.empty() && !change.if_tag)
+      return failure{failure_kind::invalid, "you may not see all of the present rules, so they cannot be "
+                                            "kept; give all rules with --rules-file, or add --reset rules"};
+    if (edits_rules(a) && listing->collections.empty()) change.if_tag = tag_of_absent;
+  }
+  auto settings = settings_from(a, present);
+  if (!settings) return settings.error();
+  change.settings = *std::move(settings);
+  return store.change_collection(std::move(change));
+}
+
 exit_code run_collection_put(const cli_options& o, const collection_arguments& a) {
-  auto settings = settings_from(a);
-  if (!settings) return say(o, settings.error());
   const auto given = given_settings(*a.put);
   auto kept = all_settings & ~given;
   for (const auto& name : a.resets) {
-    if (name == "model" ? a.dimension || !a.model.empty() : (given & setting_named(name)) != 0)
+    const bool begins_anew = name == "rules" && a.rules_file.empty(); // with the pins that are given
+    if (name == "model" ? a.dimension || !a.model.empty()
+                        : !begins_anew && (given & setting_named(name)) != 0)
       return say(o, {failure_kind::invalid, "--reset " + name + " contradicts another option"});
     kept &= ~setting_named(name);
   }
-  return show_collection_change(o, client{o.endpoints, o.client}.change_collection(
-                                       {a.name, *std::move(settings), a.drop_vectors, kept, a.expose_keys}));
+  client store{o.endpoints, o.client};
+  return show_collection_change(o, put_collection(store, a, kept));
 }
 
 exit_code run_collection_remove(const cli_options& o, const collection_arguments& a) {
@@ -209,7 +256,7 @@ void add_collection_settings(CLI::App& put, collection_arguments& a) {
   auto* own = put.add_option("--client-vectors", a.dimension, "take vectors of this dimension from clients")
                   ->type_name("N")
                   ->excludes(model);
-  put.add_option("--metric", a.metric, "how those vectors are compared; by default cosine")
+  put.add_option("--metric", a.metric, "how those vectors are compared; at first cosine")
       ->check(CLI::IsMember(std::vector<std::string>(metric_names.begin(), metric_names.end())))
       ->needs(own);
   put.add_flag("--default-model", a.default_model, "go back to the cluster's model")

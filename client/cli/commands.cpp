@@ -49,6 +49,7 @@ struct batch_arguments : cli_options {
   std::string file;
   std::string encoding;
   bool embed = false;
+  bool drop_vector = false;
 };
 
 struct scan_arguments : read_arguments {
@@ -272,15 +273,19 @@ exit_code run_bulk(const batch_arguments& o) {
   auto file = read_bulk_file(*text);
   if (!file) return say(o, file.error());
   client store{o.endpoints, o.client};
-  if (const auto fits = vector_check{store}.check(file->write); !fits) return say(o, fits.error());
+  const bool may_drop = o.drop_vector || file->has_only_model_vectors;
+  if (const auto fits = vector_check{store}.check(file->write, may_drop); !fits) return say(o, fits.error());
+  for (auto& one : file->write.success)
+    if (auto* put = std::get_if<put_operation>(&one); put != nullptr && o.drop_vector)
+      put->drop_vector = !put->keep_vector;
   report_superseded_vectors(o, file->superseded_vectors);
   const auto count = net::count_items(file->write);
   auto done = store.transact(std::move(file->write), o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
-  report_refused_vectors(o, importer::count_refused_vectors(done->results));
-  if (o.json_output) return show_change(o, bulk_json(count, *done));
-  return show_change(o, at_revision(done->revision) + ", " + std::to_string(count) + " items\n");
+  const auto code = report_refused_vectors(o, importer::count_refused_vectors(done->results), may_drop);
+  if (o.json_output) return show_change(o, bulk_json(count, *done), code);
+  return show_change(o, at_revision(done->revision) + ", " + std::to_string(count) + " items\n", code);
 }
 
 exit_code run_txn(const batch_arguments& o) {
@@ -289,12 +294,12 @@ exit_code run_txn(const batch_arguments& o) {
   auto write = transaction_from_json(*text);
   if (!write) return say(o, write.error());
   client store{o.endpoints, o.client};
-  if (const auto fits = vector_check{store}.check(*write); !fits) return say(o, fits.error());
+  if (const auto fits = vector_check{store}.check(*write, false); !fits) return say(o, fits.error());
   auto done = store.transact(*write, o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
-  report_refused_vectors(o, importer::count_refused_vectors(done->results));
-  return show_change(o, transaction_json(*write, *done), done->succeeded ? exit_code::ok : exit_code::no);
+  const auto code = report_refused_vectors(o, importer::count_refused_vectors(done->results), false);
+  return show_change(o, transaction_json(*write, *done), done->succeeded ? code : exit_code::no);
 }
 
 /// Call when no key has the prefix.
@@ -408,6 +413,7 @@ void add_batch_commands(CLI::App& app, cli_actions& actions) {
   bulk->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
   add_encoding_option(bulk, o.encoding);
   add_embed(*bulk, o.embed);
+  bulk->add_flag("--drop-vector", o.drop_vector, "confirm that vectors of clients may be lost");
   actions[bulk] = run_with(given, run_bulk);
 
   auto* txn = add_command(app, "txn",

@@ -68,6 +68,7 @@ constexpr std::pair<std::string_view, std::string_view> guessed_commands[]{
     {"put $ $ nx", "put $ $ --if-absent"},
     {"setnx", "put --if-absent"},
     {"setex $ #", "put $ --ttl $s"},
+    {"persist $", "touch $ --ttl never"},
     {"touch $ #", "touch $ --ttl $s"},
     {"decr $", "incr $ -1"},
     {"decrby $ #", "incr $ -$"},

@@ -76,7 +76,7 @@ constexpr command_help command_helps[]{
   # Expire the key one hour from now
   $ troupe touch --ttl 1h sessions/42
   # Remove its expiry
-  $ troupe touch sessions/42)sh"},
+  $ troupe touch --ttl never sessions/42)sh"},
     {"lease", keys_group, R"sh(
   # Store a key that is deleted when its lease expires
   $ troupe put --lease "$(troupe lease grant 30s)" workers/1 busy)sh"},

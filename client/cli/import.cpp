@@ -49,6 +49,7 @@ failure bad_input(const error& why) {
 struct dump_lines {
   std::optional<vector_check> vectors; ///< none in a dry run that reaches no cluster
   std::uint64_t superseded_vectors = 0;
+  bool may_drop = false;
 
   troupe::result<std::vector<operation>> parse(std::string_view text) {
     auto line = operations_from_line(text);
@@ -57,7 +58,8 @@ struct dump_lines {
     transaction write;
     write.success = std::move(line->operations);
     if (vectors)
-      if (const auto fits = vectors->check(write); !fits) return importer::refusal(fits.error().detail);
+      if (const auto fits = vectors->check(write, may_drop || line->vector_of_model); !fits)
+        return importer::refusal(fits.error().detail);
     return std::move(write.success);
   }
 };
@@ -66,6 +68,8 @@ result<importer::options> reading_options(const import_arguments& o, dump_lines&
   auto reading = o.reading;
   reading.prefix = o.prefix;
   reading.encoding = o.encoding;
+  if (o.drop_vector) reading.vector = importer::former_vector::drop;
+  lines.may_drop = o.drop_vector;
   if (o.sync) reading.existing = importer::existing_records::sync;
   if (o.replace) reading.existing = importer::existing_records::replace;
   if (o.merge) reading.existing = importer::existing_records::merge;
@@ -319,8 +323,9 @@ exit_code import_file(import_arguments o) {
     return loading_stopped(o, loader, done.error(), "The command may be repeated with the same input",
                            sync ? sync->deleted_so_far() : 0);
   // Nothing was detected that the user of a dump does not know.
-  if (from.about().form == importer::format::dump && o.prefix.empty()) return show_written(o, loader);
-  return show_written(o, loader, summary_of_import(o, from, *checked, sync));
+  const bool is_plain = from.about().form == importer::format::dump && o.prefix.empty();
+  return show_written(o, loader, lines.vectors->expects_drops(),
+                      is_plain ? load_summary{} : summary_of_import(o, from, *checked, sync));
 }
 
 exit_code run_import(const import_arguments& o) {
@@ -358,14 +363,11 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_argument
           ->transform(natural_number)
           ->type_name("NUMBER")
           ->needs("--sync"),
-      command.add_flag_callback(
-          "--keep-vector", [&] { reading.vector = importer::former_vector::keep; },
-          "changed values keep the vectors that clients stored for them"),
       command
           .add_flag_callback(
-              "--drop-vector", [&] { reading.vector = importer::former_vector::drop; },
-              "changed values lose those vectors")
-          ->excludes("--keep-vector"),
+              "--keep-vector", [&] { reading.vector = importer::former_vector::keep; },
+              "changed values keep the vectors that clients stored for them")
+          ->excludes("--drop-vector"),
       command.add_flag("--merge", o.merge, "update only the fields that FILE has, and keep the others")
           ->excludes("--sync", "--row-numbers", "--drop-vector"),
       command.add_flag("--dry-run", o.dry_run,
@@ -432,6 +434,7 @@ void add_import_command(CLI::App& app, cli_actions& actions) {
       ->add_option("--prefix", o.prefix,
                    "prefix to add to each key; with --from or --etcd: only keys with this prefix")
       ->check(not_empty);
+  command->add_flag("--drop-vector", o.drop_vector, "confirm that vectors of clients may be lost");
   const auto of_files = add_reading_options(*command, o);
   auto* from =
       command->add_option("--from", o.source, "copy from another cluster, at one revision: its peer ports")
@@ -448,7 +451,7 @@ void add_import_command(CLI::App& app, cli_actions& actions) {
   auto* etcd = add_etcd_options(*command, o.etcd)->excludes(file)->excludes(from)->excludes("--encoding");
   for (auto* option : of_files)
     if (option->get_name() != "--dry-run") etcd->excludes(option);
-  command->add_flag("--replace", o.replace, "overwrite keys that exist, whatever they lose")
+  command->add_flag("--replace", o.replace, "overwrite the values that exist, with their expiry")
       ->excludes("--merge");
   command->add_flag("--expose-keys", o.expose_keys, "load the keys of a cluster with users into an open one")
       ->needs(from);

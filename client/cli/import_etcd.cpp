@@ -39,8 +39,18 @@ result<importer::etcd_copy> copy_etcd(const load_arguments& o, const etcd_flags&
   return *std::move(copy);
 }
 
+result<void> list_etcd_items(importer::etcd_copy& copy, const item_visitor& visit) {
+  for (auto* spool : {&copy.plain, &copy.leased})
+    for (importer::key_spool::place at = 0; at < spool->end();) {
+      auto put = spool->read(at);
+      if (!put) return etcd_failure(put.error());
+      visit({*std::move(put)});
+    }
+  return {};
+}
+
 /// Returns the number of keys.
-result<std::uint64_t> check_etcd_copy(const load_arguments& o, client& to, const importer::etcd_copy& copy) {
+result<std::uint64_t> check_etcd_copy(const load_arguments& o, client& to, importer::etcd_copy& copy) {
   for (const auto& lease : copy.leases) {
     if (lease.keys.size() > limits::lease_keys_max)
       return failure{failure_kind::invalid, "the lease " + std::to_string(lease.id) + " has " +
@@ -49,6 +59,8 @@ result<std::uint64_t> check_etcd_copy(const load_arguments& o, client& to, const
   }
   if (!o.replace)
     if (auto empty = check_empty(to, o.prefix, "etcd"); !empty) return empty.error();
+  if (auto kept = check_stored_vectors(o, to, std::bind_front(list_etcd_items, std::ref(copy))); !kept)
+    return kept.error();
   for (const auto* put : {&copy.longest_key, &copy.largest_value})
     if (!put->key.empty())
       if (auto fits = check_fits(to, {*put}, "the key " + importer::in_quotes(put->key) + ": "); !fits)
@@ -59,7 +71,7 @@ result<std::uint64_t> check_etcd_copy(const load_arguments& o, client& to, const
 class etcd_writer {
 public:
   etcd_writer(const load_arguments& o, client& to, bulk_loader& loader, std::uint64_t keys)
-      : to_(&to), loader_(&loader), keys_(keys), replaces_(o.replace),
+      : to_(&to), loader_(&loader), keys_(keys), drops_vectors_(o.drop_vector),
         line_(o, "writing", progress::unit::keys) {}
 
   /// Keys with a lease come last, because its time runs from its grant.
@@ -86,7 +98,7 @@ private:
     auto put = from.read(at);
     if (!put) return etcd_failure(put.error());
     if (lease) put->end = key_end::with(lease);
-    put->drop_vector = replaces_;
+    put->drop_vector = drops_vectors_;
     const auto before = loader_->written();
     if (auto added = loader_->add({*std::move(put)}); !added) return added;
     if (loader_->written() == before) return {};
@@ -122,7 +134,7 @@ private:
   client* to_;
   bulk_loader* loader_;
   std::uint64_t keys_;
-  bool replaces_;
+  bool drops_vectors_;
   std::uint64_t renumbered_ = 0;
   progress line_;
 };
@@ -197,7 +209,7 @@ exit_code run_import_etcd(const load_arguments& o, const etcd_flags& flags, bool
            importer::counted(renumbered, "lease") +
                " got another id, because the id in etcd is negative or in use here");
   if (!done) return loading_stopped(o, loader, done.error(), "Repeat the command with --replace");
-  return show_written(o, loader, summary);
+  return show_written(o, loader, false, summary);
 }
 
 CLI::Option* add_etcd_options(CLI::App& command, etcd_flags& flags) {

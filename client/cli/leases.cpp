@@ -53,6 +53,9 @@ exit_code lease_is_gone(const cli_options& o, lease_id lease) {
 }
 
 exit_code run_touch(const lease_arguments& o) {
+  if (o.expiry.ttl.empty() && !o.expiry.lease)
+    return say(
+        o, {failure_kind::invalid, "touch needs --ttl or --lease; to remove the expiry, give --ttl never"});
   client store{o.endpoints, o.client};
   const auto done = store.touch(o.key, end_of(o.expiry));
   if (!done) return say(o, done.error());
@@ -142,11 +145,9 @@ exit_code run_lease_keep_alive(const lease_arguments& o) {
 void add_lease_commands(CLI::App& app, cli_actions& actions) {
   const auto given = std::make_shared<lease_arguments>();
   auto& o = *given;
-  auto* touch = add_command(app, "touch",
-                            "change when a key expires\n"
-                            "Without options, the key no longer expires.");
+  auto* touch = add_command(app, "touch", "change when a key expires");
   touch->add_option("KEY", o.key)->required();
-  add_end(*touch, o.expiry, "expire the key after this time, such as 30s");
+  add_end(*touch, o.expiry, "expire the key after this time, such as 30s, or never", true);
   actions[touch] = run_with(given, run_touch);
 
   auto* lease = add_command(app, "lease", "manage leases, whose keys expire together unless renewed");

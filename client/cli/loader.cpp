@@ -1,11 +1,13 @@
 #include "client/cli/loader.hpp"
+#include "formats/import/overwrite_check.hpp"
 
 #include <utility>
 
 namespace troupe::client {
 
-void report_refused_vectors(const cli_options& o, std::uint64_t count) {
-  if (count > 0) report(o, "note", importer::refused_vectors_text(count));
+exit_code report_refused_vectors(const cli_options& o, std::uint64_t count, bool was_expected) {
+  if (count > 0) report(o, was_expected ? "note" : "warning", importer::refused_vectors_text(count));
+  return count > 0 && !was_expected ? exit_code::no : exit_code::ok;
 }
 
 void report_superseded_vectors(const cli_options& o, std::uint64_t count) {
@@ -46,6 +48,40 @@ result<void> check_empty(client& to, const std::string& prefix, const std::strin
                                              source + " has, and keeps the others"};
 }
 
+result<void> check_stored_vectors(const load_arguments& o, client& to,
+                                  const std::function<result<void>(const item_visitor&)>& list_items) {
+  if (!o.replace || o.drop_vector) return {};
+  const auto listed = to.collections();
+  const auto takes_vectors = [](const collection_status& one) {
+    return one.settings.model && one.settings.model->clients_make_vectors();
+  };
+  if (const auto status = to.status(); listed && status && status->search.client_dimension == 0 &&
+                                       std::ranges::none_of(listed->collections, takes_vectors))
+    return {};
+  const auto own = to.access({.own = true});
+  if (!own) return own.error();
+  std::optional<failure> failed;
+  const auto read = [&](const range_query& range) -> troupe::result<query_result> {
+    auto page = to.scan(range);
+    if (page) return *std::move(page);
+    return error{errc::unavailable, failed.emplace(page.error()).detail};
+  };
+  importer::options given;
+  given.prefix = o.prefix;
+  given.existing = importer::existing_records::replace;
+  given.offers_only_dropping = true;
+  importer::overwrite_check guard{read, importer::rights_in(*own), given};
+  const importer::description whole_values;
+  auto passed = guard.begin();
+  const auto add = [&](std::vector<operation> item) {
+    if (passed) passed = guard.add({std::move(item), {}}, whole_values);
+  };
+  if (auto all = list_items(add); !all) return all;
+  if (passed) passed = guard.finish(whole_values, {});
+  if (passed) return {};
+  return failed.value_or(failure{failure_kind::conflict, passed.error().detail});
+}
+
 result<void> check_fits(client& to, std::vector<operation> item, const std::string& place) {
   // A node checks both branches of a transaction against its limits. One without compares never runs its
   // `failure` branch.
@@ -76,12 +112,13 @@ exit_code loading_stopped(const cli_options& o, const bulk_loader& loader, const
   return why.kind == failure_kind::outcome_unknown ? exit_code::unknown : exit_code::no;
 }
 
-exit_code show_written(const cli_options& o, const bulk_loader& loader, const load_summary& summary) {
-  report_refused_vectors(o, loader.refused_vectors());
+exit_code show_written(const cli_options& o, const bulk_loader& loader, bool expects_drops,
+                       const load_summary& summary) {
+  const auto code = report_refused_vectors(o, loader.refused_vectors(), expects_drops);
   if (!o.json_output)
-    return show_change(o, summary.lines + std::to_string(loader.written()) + " items written\n");
+    return show_change(o, summary.lines + std::to_string(loader.written()) + " items written\n", code);
   const auto fill = [&](net::json_writer& out) { summary.members(out.add("written", loader.written())); };
-  return show_change(o, net::json_object(fill) + '\n');
+  return show_change(o, net::json_object(fill) + '\n', code);
 }
 
 exit_code show_checked(const cli_options& o, std::uint64_t items, const load_summary& summary) {

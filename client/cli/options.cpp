@@ -29,8 +29,12 @@ void add_wait(CLI::App& command, std::uint64_t& wait_ms, const char* what) {
       ->default_str("10m");
 }
 
-void add_end(CLI::App& command, expiry_arguments& o, const char* otherwise) {
-  auto* ttl = command.add_option("--ttl", o.ttl, otherwise)->transform(time_or_keep)->type_name("TIME");
+void add_end(CLI::App& command, expiry_arguments& o, const char* otherwise, bool takes_never) {
+  const auto check = [takes_never](std::string& text) {
+    return takes_never && text == "never" ? "" : time_or_keep(text);
+  };
+  auto* ttl =
+      command.add_option("--ttl", o.ttl, otherwise)->transform(CLI::Validator{check, ""})->type_name("TIME");
   command.add_option("--lease", o.lease, "attach the key to this lease, so that they expire together")
       ->transform(natural_number)
       ->type_name("ID")
@@ -40,6 +44,7 @@ void add_end(CLI::App& command, expiry_arguments& o, const char* otherwise) {
 key_end end_of(const expiry_arguments& o, key_end otherwise) {
   if (o.lease) return key_end::with(lease_id{*o.lease});
   if (o.ttl == "keep") return key_end::kept();
+  if (o.ttl == "never") return {};
   if (o.ttl.empty()) return otherwise;
   std::int64_t ttl_ms = 0; // read_ttl() has checked the digits
   std::from_chars(o.ttl.data(), o.ttl.data() + o.ttl.size(), ttl_ms);

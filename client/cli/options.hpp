@@ -62,7 +62,7 @@ struct expiry_arguments {
   std::string ttl; ///< milliseconds, or "keep"; empty: not given
   std::optional<std::uint64_t> lease;
 };
-void add_end(CLI::App& command, expiry_arguments& o, const char* otherwise);
+void add_end(CLI::App& command, expiry_arguments& o, const char* otherwise, bool takes_never = false);
 /// The end of a key that --ttl and --lease name; `otherwise` without both.
 key_end end_of(const expiry_arguments& o, key_end otherwise = {});
 

@@ -9,6 +9,7 @@
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
 #include "client/cli/restored_collections.hpp"
+#include "formats/import/fields.hpp"
 #include "formats/import/options.hpp"
 #include "program/backup_options.hpp"
 #include "program/spilled_values.hpp"
@@ -103,16 +104,11 @@ struct restored_vectors {
   std::uint64_t left_out = 0;      ///< of clients
   bool lacks_shared_model = false; ///< Vectors are left out because the two clusters have different models.
 
-  void report_left_out(const cli_options& o) const {
-    if (lacks_shared_model)
-      report(o, "note",
-             "the vectors of the backup are left out: they are of the model \"" +
-                 backup.embedding().model.name + "\", and the cluster has " +
-                 (cluster_model.empty() ? "none" : '"' + cluster_model + '"'));
-    if (left_out > 0)
-      report(o, "warning",
-             "the vectors of " + std::to_string(left_out) +
-                 " values are left out: the cluster has another model for their keys");
+  std::string describe_left_out() const {
+    const auto values = "the vectors that clients gave " + importer::counted(left_out, "value");
+    if (!lacks_shared_model) return values + ", because the cluster has another model for their keys";
+    return values + ", because they are of the model \"" + backup.embedding().model.name +
+           "\", and the cluster has " + (cluster_model.empty() ? "none" : '"' + cluster_model + '"');
   }
 
   /// What the embedding of this key has to name; none: it is left out.
@@ -123,7 +119,7 @@ struct restored_vectors {
     const auto& then = backup.collections().model_of(key, shared);
     const auto& now = present.model_of(key, of_cluster ? shared : other);
     if (keeps_client_vectors(then, now)) return model_id{};
-    if (then.clients_make_vectors() && (&then != &shared || of_cluster)) ++left_out;
+    if (then.clients_make_vectors()) ++left_out;
     if (then.clients_make_vectors() && &then == &shared && !of_cluster) lacks_shared_model = true;
     if (then.alias.empty() || !backup.collections().embeds_like(present, key)) return std::nullopt;
     return model_id{present.embedded_since(key).value};
@@ -139,6 +135,38 @@ std::vector<operation> operations_for(storage::key_change& item, key_end end, re
   return out;
 }
 
+/// Gives the items to restore to `visit`, in a read view of their own.
+template <class Visitor>
+void visit_backup(const load_arguments& o, storage::state_machine& backup, const Visitor& visit) {
+  auto view = storage::open_read_view(backup, 0);
+  TROUPE_ASSERT(view, "a state has room for two read views");
+  while (!view->items_done())
+    for (auto& item : view->next_items())
+      if (item.key.starts_with(o.prefix)) visit(item);
+}
+
+/// Refuses to lose a client's vector, of the backup or of the cluster. `vectors` has the collections that the
+/// keys will be in.
+result<void> check_no_vector_is_lost(const load_arguments& o, client& to, storage::state_machine& backup,
+                                     restored_vectors vectors) {
+  if (o.drop_vector) return {};
+  if (backup.embedding().model.clients_make_vectors() || backup.collections().has_models())
+    visit_backup(o, backup, [&](const storage::key_change& item) {
+      if (item.embedding && !item.embedding->vectors.empty()) vectors.model_for(item.key);
+    });
+  if (vectors.left_out > 0)
+    return failure{failure_kind::conflict,
+                   "this would leave out " + vectors.describe_left_out() +
+                       "; no key was written. Add --drop-vector to go on without them"};
+  return check_stored_vectors(o, to, [&](const item_visitor& visit) {
+    visit_backup(o, backup, [&](storage::key_change& item) {
+      item.load();
+      visit(operations_for(item, {}, vectors));
+    });
+    return result<void>{};
+  });
+}
+
 result<void> load_keys(const load_arguments& o, storage::read_view& from, restored_ends& ends,
                        restored_vectors& vectors, std::uint64_t keys, bulk_loader& loader) {
   progress line{o, "writing", progress::unit::keys};
@@ -147,7 +175,7 @@ result<void> load_keys(const load_arguments& o, storage::read_view& from, restor
       if (!item.key.starts_with(o.prefix)) continue;
       item.load();
       auto put = operations_for(item, ends.of(item.key), vectors);
-      if (o.replace) importer::apply_write_options(put, importer::former_vector::drop);
+      if (o.drop_vector) importer::apply_write_options(put, importer::former_vector::drop);
       auto added = o.missing_only ? loader.add_if_missing(std::move(put)) : loader.add(std::move(put));
       if (!added) return added;
       line.show(loader.written() + loader.left_out(), o.prefix.empty() ? keys : 0);
@@ -207,15 +235,18 @@ exit_code load_state(const load_arguments& o, storage::state_machine& state, con
   if (const auto safe = check_protected(o, to, state); !safe) return say(o, safe.error());
   auto ends = restored_ends::make(state, to);
   if (!ends) return say(o, ends.error());
-  if (const auto told = announce(o, to, source, state.revision()); !told) return say(o, told.error());
-  const auto collections = restore_collections(o, to, state.collections(), *present);
+  const auto before_writing = [&](const collection_table& planned) {
+    const auto kept = check_no_vector_is_lost(o, to, state, {*view, *model, planned});
+    return kept ? announce(o, to, source, state.revision()) : kept;
+  };
+  const auto collections = restore_collections(o, to, state.collections(), *present, before_writing);
   if (!collections) return say(o, collections.error());
   if (!collections->empty()) present = collections_of(to);
   if (!present) return say(o, present.error());
   restored_vectors vectors{*view, *model, *present};
   auto loader = make_loader(to, only_into_empty);
   const auto done = load_keys(o, *view, *ends, vectors, state.keys(), loader);
-  vectors.report_left_out(o);
+  if (vectors.left_out > 0) report(o, "warning", "left out " + vectors.describe_left_out());
   if (loader.written() > 0) ends->report_detached(o);
   if (!done)
     return loading_stopped(
@@ -228,7 +259,10 @@ exit_code load_state(const load_arguments& o, storage::state_machine& state, con
            "revision " + std::to_string(state.revision().value) + " has no keys" +
                (o.prefix.empty() ? "" : " with this prefix") +
                "; --to-revision and --to-time choose another moment");
-  return show_written(o, loader, summary_of(o, loader, state.revision(), unix_ms, *collections));
+  const auto code =
+      show_written(o, loader, true, summary_of(o, loader, state.revision(), unix_ms, *collections));
+  // A collection may not have become what was planned.
+  return code == exit_code::ok && vectors.left_out > 0 && !o.drop_vector ? exit_code::no : code;
 }
 
 exit_code restore_file(const load_arguments& o) {
@@ -288,6 +322,7 @@ void add_restore_command(CLI::App& app, cli_actions& actions) {
   auto* replace = restore->add_flag("--replace", o.replace, "overwrite keys that exist");
   restore->add_flag("--missing-only", o.missing_only, "write only the keys that do not exist now")
       ->excludes(replace);
+  restore->add_flag("--drop-vector", o.drop_vector, "confirm that vectors of clients may be lost");
   restore->add_flag("--expose-keys", o.expose_keys, "load the keys of a cluster with users into an open one");
   add_moment_options(*restore, o.archive)->excludes(file);
   actions[restore] = run_with(given, run_restore);

@@ -125,7 +125,9 @@ private:
   }
 
   result<bool> not_written(const collection& one, failure why) const {
-    if (o_.missing_only && why.kind == failure_kind::forbidden && !protects_keys(one)) {
+    const bool has_own_vectors = one.settings.model && one.settings.model->clients_make_vectors();
+    if (o_.missing_only && why.kind == failure_kind::forbidden && !protects_keys(one) &&
+        (o_.drop_vector || !has_own_vectors)) {
       report(o_, "warning", "the collection " + one.name + " is left out: " + why.detail);
       return false;
     }
@@ -148,9 +150,10 @@ result<collection_table> collections_of(client& cluster) {
   return listed.error();
 }
 
-result<std::vector<std::string>> restore_collections(const load_arguments& o, client& to,
-                                                     const collection_table& backup,
-                                                     const collection_table& present) {
+result<std::vector<std::string>>
+restore_collections(const load_arguments& o, client& to, const collection_table& backup,
+                    const collection_table& present,
+                    const std::function<result<void>(const collection_table&)>& before_writing) {
   collection_restorer restorer{o, to, present};
   std::vector<const collection*> wanted;
   for (const auto& row : backup.rows()) {
@@ -158,6 +161,12 @@ result<std::vector<std::string>> restore_collections(const load_arguments& o, cl
     if (!is_wanted) return is_wanted.error();
     if (*is_wanted) wanted.push_back(row.get());
   }
+  auto planned = present;
+  std::vector<std::string> embedded_anew;
+  // What this table refuses, the cluster will refuse too.
+  for (const auto* one : wanted)
+    planned.apply({one->name, one->settings}, index_t{1}, embedded_anew);
+  if (const auto agreed = before_writing(planned); !agreed) return agreed.error();
   std::vector<std::string> names;
   for (const auto* one : wanted) {
     const auto written = restorer.write(*one);

@@ -7,6 +7,7 @@
 #include "command/collection_table.hpp"
 
 #include <optional>
+#include <set>
 
 namespace troupe::client {
 
@@ -16,15 +17,21 @@ public:
   /// `prefix`: is yet to be put before the keys.
   explicit vector_check(client& store, std::string prefix = {}) : store_(store), prefix_(std::move(prefix)) {}
 
-  result<void> check(const transaction& write);
+  /// Without `may_drop` it also refuses a vector that its key would not take.
+  result<void> check(const transaction& write, bool may_drop);
+  /// Whether a write that has passed may lose a vector.
+  bool expects_drops() const { return expects_drops_; }
 
 private:
-  result<void> check_one(put_embedding_operation embedding);
+  result<void> check_one(put_embedding_operation embedding, bool may_drop);
+  result<void> check_is_taken(const std::string& key);
 
   client& store_;
   std::string prefix_;
   std::optional<embedding_model> model_; ///< of the cluster
   collection_table collections_;
+  std::set<const collection*> taking_; ///< A node has said so of one of their keys. Null: the keys outside.
+  bool expects_drops_ = false;
 };
 
 } // namespace troupe::client

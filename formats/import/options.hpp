@@ -101,6 +101,7 @@ struct options {
   std::string sheet{};                ///< its name, or its number from 1 on
   std::string member{};               ///< its path in a ZIP archive
   std::string extension{};            ///< as ".csv", for a file whose name does not tell its format
+  bool offers_only_dropping = false;  ///< The loader has no option that keeps a stored vector.
   former_vector vector = former_vector::refuse;
   existing_records existing = existing_records::update;
   dump_parser parse_dump_line{};

@@ -21,6 +21,16 @@ choice merge_choice() {
   return {"--merge", "true", "Update only the columns of the file"};
 }
 
+/// Dumps and directories have whole values, under keys that their user has chosen.
+bool has_own_keys(const description& about) {
+  return about.form == format::dump || about.form == format::directory;
+}
+
+/// Never 0.
+std::uint32_t hash_of_vectors(const blob& vectors) {
+  return static_cast<std::uint32_t>(hash_of_bytes(vectors.view())) | 1U;
+}
+
 } // namespace
 
 void overwrite_check::visit_sample(const record_visitor& visit) const {
@@ -79,9 +89,10 @@ void overwrite_check::list_key(const std::string& key) {
 }
 
 result<void> overwrite_check::check_comparable(const item& one, const description& about) const {
-  if (given_.existing == existing_records::merge && !about.key_field)
+  const bool has_row_numbers = !about.key_field && !has_own_keys(about);
+  if (given_.existing == existing_records::merge && has_row_numbers)
     return refusal("a merge needs a key column, because row numbers shift; name it with --key-field");
-  if (!about.key_field && !given_.row_numbers && !given_.stored_key_fields.empty())
+  if (has_row_numbers && !given_.row_numbers && !given_.stored_key_fields.empty())
     return ask(given_,
                {"the stored records have their keys in " + in_quotes(given_.stored_key_fields.front()) +
                     ", which the file lacks",
@@ -95,30 +106,37 @@ result<void> overwrite_check::check_comparable(const item& one, const descriptio
              "Add --replace to write all the same");
 }
 
+std::uint32_t overwrite_check::fields_of(const item& one, const description& about) {
+  if (about.form == format::dump || one.object().empty()) return no_object;
+  if (about.form == format::directory || ((about.shape.empty() || !about.damage.empty()) && about.key_field))
+    return fields_.number_of(one.put()->value.view());
+  if (fields_of_table_ == 0 && !about.shape.empty()) fields_of_table_ = fields_.number_of(about.shape);
+  return fields_of_table_;
+}
+
 result<void> overwrite_check::add(const item& one, const description& about) {
-  // Dumps and directories have whole values, under keys that their user has chosen.
-  if (about.record_count == 0) return {};
+  const auto* put = one.put();
+  if (put == nullptr) return {}; // A deletion names what it loses.
   if (replaces()) {
     if (given_.vector != former_vector::refuse || !rights_.read.contains(one.key())) return {};
   } else if (!syncs()) {
     if (auto comparable = check_comparable(one, about); !comparable) return comparable;
   }
   if (sample_.empty()) return {};
-  const auto value = one.put()->value.view();
-  if (fields_of_table_ == 0 && !about.shape.empty()) fields_of_table_ = fields_.number_of(about.shape);
-  auto fields = fields_of_table_;
-  if (one.object().empty())
-    fields = no_object;
-  else if ((about.shape.empty() || !about.damage.empty()) && about.key_field)
-    fields = fields_.number_of(value);
-  records_.push_back({hashes_of(one.key(), value), static_cast<std::uint32_t>(one.where.line), fields});
+  const auto* embedding = std::get_if<put_embedding_operation>(&one.operations.back());
+  records_.push_back({.hashes = hashes_of(one.key(), put->value.view()),
+                      .line = static_cast<std::uint32_t>(one.where.line),
+                      .fields = fields_of(one, about),
+                      .vector = embedding != nullptr ? hash_of_vectors(embedding->vectors) : 0,
+                      .has_end = put->end != key_end{},
+                      .names_vector = embedding != nullptr || put->keep_vector || put->drop_vector});
   list_key(one.key());
   return {};
 }
 
 /// Whether a stored record may be unrelated to the one that the file has under its key.
 bool overwrite_check::may_be_other_record(const description& about) const {
-  if (!about.key_field) return true;
+  if (!about.key_field) return !has_own_keys(about);
   return may_have_row_numbers_ && *about.key_field != export_key_column &&
          !find_name(key_fields_, *about.key_field);
 }
@@ -139,6 +157,7 @@ std::optional<overwrite_check::loss> overwrite_check::loss_of(const key_value& s
                                                               const description& about) const {
   const auto object = as_json_object(stored);
   const auto key = quoted_key(stored.key);
+  if (about.form == format::dump) return loss{"would overwrite another value of " + key};
   if (own.fields == no_object && object.empty()) return std::nullopt;
   if (own.fields == no_object) return loss{"would replace the record " + key + " by one value"};
   if (object.empty()) return loss{"would overwrite " + key + ", which is no JSON object"};
@@ -159,27 +178,36 @@ std::optional<overwrite_check::loss> overwrite_check::loss_of(const key_value& s
   const auto lost = fields_.first_lacking(own.fields, object);
   if (!lost) return std::nullopt;
   return loss{"would erase the field " + in_quotes(*lost) + " of " + key + ", which the file lacks",
-              merge_choice()};
+              about.key_field ? std::optional{merge_choice()} : std::nullopt};
 }
 
 /// Returns whether the file has the key of this item.
 bool overwrite_check::compare(const query_result& page, std::size_t item, const description& about) {
   const auto& stored = page.items[item];
   const auto hashes = hashes_of(stored.key, stored.value.view());
-  const auto own =
-      std::ranges::lower_bound(records_, hashes.key, {}, [](const record& one) { return one.hashes.key; });
-  if (own == records_.end() || own->hashes.key != hashes.key) return false;
-  const bool changes = own->hashes.content != hashes.content;
+  // A dump may have a key several times, and an interrupted import may have written any of them.
+  const auto same_key =
+      std::ranges::equal_range(records_, hashes.key, {}, [](const record& one) { return one.hashes.key; });
+  if (same_key.empty()) return false;
+  const auto same =
+      std::ranges::find(same_key, hashes.content, [](const record& one) { return one.hashes.content; });
+  const bool changes = same == same_key.end();
+  const auto& own = changes ? same_key.front() : *same;
+  const auto subject = [&] {
+    return own.line == 0 ? std::string{"the import "} : to_string(place{own.line}) + " ";
+  };
   const bool has_vector =
       item < page.vectors.size() && page.vectors[item].from_client && !page.vectors[item].vectors.empty();
-  if (changes && has_vector && first_vector_.empty())
-    first_vector_ = to_string(place{own->line}) + " changes " + quoted_key(stored.key);
+  if (changes && has_vector && !own.names_vector && first_vector_.empty())
+    first_vector_ = subject() + "changes " + quoted_key(stored.key);
   if (replaces()) return true;
-  auto found = changes && !syncs() ? loss_of(stored, *own, about) : std::nullopt;
-  if (!found && given_.existing != existing_records::merge && page.end_of(item) != nullptr)
+  auto found = changes && !syncs() ? loss_of(stored, own, about) : std::nullopt;
+  if (!found && has_vector && own.vector != 0 && own.vector != hash_of_vectors(page.vectors[item].vectors))
+    found = loss{"would overwrite another vector of " + quoted_key(stored.key)};
+  if (!found && given_.existing != existing_records::merge && page.end_of(item) != nullptr && !own.has_end)
     found = loss{"would remove the TTL or lease of " + quoted_key(stored.key),
                  about.key_field && !syncs() ? std::optional{merge_choice()} : std::nullopt};
-  if (found && losses_++ == 0) first_loss_ = {to_string(place{own->line}) + " " + found->text, found->remedy};
+  if (found && losses_++ == 0) first_loss_ = {subject() + found->text, found->remedy};
   return true;
 }
 
@@ -222,7 +250,7 @@ error overwrite_check::ask_about_losses(const description& about,
     advice = (remedy->flag == "--merge" ? "Add --merge to update only the columns of the file"
                                         : "Add " + flag_with(remedy->flag, remedy->value)) +
              ", or --replace to overwrite whole records";
-  } else if (!about.key_field) {
+  } else if (!about.key_field && !has_own_keys(about)) {
     if (!unique_fields.empty())
       open.choices.insert(open.choices.begin(), {"--key-field", unique_fields.front(),
                                                  "Use " + in_quotes(unique_fields.front()) + " as the key"});
@@ -243,6 +271,9 @@ result<void> overwrite_check::finish(const description& about, const checked_inp
     if (auto compared = compare_range(keys, about); !compared) return compared;
   if (losses_ > 0) return ask_about_losses(about, checked.unique_fields);
   if (first_vector_.empty()) return {};
+  if (given_.offers_only_dropping)
+    return refusal(first_vector_ +
+                   ", for which a client has stored a vector. Nothing was changed. Add --drop-vector");
   return ask(given_,
              {first_vector_ + ", for which a client has stored a vector",
               {{"--vector", "keep", "Keep the vectors"}, {"--vector", "drop", "Drop the vectors"}}},

@@ -12,7 +12,7 @@
 
 namespace troupe::importer {
 
-/// Call the functions in their order, and none after an error. If the prefix has keys, it keeps 24 bytes for
+/// Call the functions in their order, and none after an error. If the prefix has keys, it keeps 32 bytes for
 /// each record, and up to `listed_key_bytes_max` of their keys. Errors of the reader are passed on as they
 /// are.
 class overwrite_check {
@@ -37,6 +37,10 @@ private:
     record_hashes hashes;
     std::uint32_t line = 0;
     std::uint32_t fields = 0; ///< This is its number in fields_; `no_object` for another value.
+    // Only a line of a dump has these.
+    std::uint32_t vector = 0; ///< a hash of its vectors; 0: it has none
+    bool has_end = false;
+    bool names_vector = false; ///< It has one, or says what becomes of the stored one.
   };
   static constexpr std::uint32_t no_object = UINT32_MAX;
   struct loss {
@@ -49,6 +53,7 @@ private:
   result<void> check_comparable(const item& one, const description& about) const;
   void visit_sample(const record_visitor& visit) const;
   void find_key_fields();
+  std::uint32_t fields_of(const item& one, const description& about);
   void list_key(const std::string& key);
   result<void> compare_range(const key_ranges::range& keys, const description& about);
   bool compare(const query_result& page, std::size_t item, const description& about);

@@ -53,7 +53,7 @@ void add_claims(json_writer& out, const token_claims& claims) {
 void add_tags(json_writer& out, const access_listing& listing, access_view view) {
   if (view == access_view::roles) {
     for (const auto& role : listing.roles)
-      out.add(role.name, std::to_string(tag_of(role)));
+      out.add(role.name, std::to_string(tag_of(role, listing.level)));
     return;
   }
   for (const auto& user : listing.users)

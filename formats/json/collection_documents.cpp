@@ -170,6 +170,8 @@ result<collection_change> read_collection(json_node& body, const std::string& na
     change.kept &= ~setting_named(body.names[i]);
     if (auto read = read_collection_setting(body.children[i], body.names[i], *change.settings); !read)
       return read.error();
+    if (const auto& given = body.children[i]; body.names[i] == "client_vectors" && given.names.size() == 1)
+      change.kept |= metric_setting; // It has only the dimension.
   }
   if (auto valid = validate(change); !valid) return valid.error();
   return change;

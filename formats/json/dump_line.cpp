@@ -26,6 +26,7 @@ struct scan_line {
   const json_node* vector = nullptr;
   const json_node* further_vectors = nullptr;
   bool vector_superseded = false;
+  bool vector_of_model = false;
 };
 
 /// nullopt for a line that has other members, or lacks some: it was written by hand.
@@ -54,7 +55,9 @@ std::optional<scan_line> read_scan_line(const json_node& line) {
       found.further_vectors = member;
     else if (name == "vector_superseded")
       found.vector_superseded = member->truth;
-    else if (name != "create_revision" && name != "version" && name != "vector_source")
+    else if (name == "vector_source")
+      found.vector_of_model = member->text == "model";
+    else if (name != "create_revision" && name != "version")
       return std::nullopt;
   }
   if (!found.key || !found.value || !found.media_type || !found.mod_revision) return std::nullopt;
@@ -149,7 +152,7 @@ result<line_write> read_dump_line(std::string_view line) {
       return line_write{{*std::move(put)}, scanned->vector_superseded};
     auto embedding = embed_again(*scanned, put->key);
     if (!embedding) return embedding.error();
-    return line_write{{*std::move(put), *std::move(embedding)}};
+    return line_write{{*std::move(put), *std::move(embedding)}, false, scanned->vector_of_model};
   }
   auto write = read_bulk_item(line);
   if (write) return write;

@@ -16,6 +16,7 @@ namespace troupe::net {
 struct line_write {
   std::vector<operation> operations;
   bool vector_superseded = false; ///< the scan that printed the line could not read the vector
+  bool vector_of_model = false;   ///< A model has made the vector, so one can make it again.
 };
 
 /// {"key":..,"value":..} puts, perhaps with a vector; {"delete":"key"} deletes; a dump_line_document() puts

@@ -387,7 +387,9 @@ result<touch_operation> read_touch(json_node& node, const std::string& where) {
   auto [key_node, ttl, lease] = *found;
   auto key = read_key(key_node, where);
   if (!key) return key.error();
-  auto end = end_in_body(ttl, lease, where);
+  if (!ttl && !lease)
+    return wrong(where, R"(a touch needs "ttl" or "lease"; to remove the expiry, give "ttl": "never")");
+  auto end = !lease && is_word(ttl, "never") ? key_end{} : end_in_body(ttl, lease, where);
   if (!end) return end.error();
   return touch_operation{std::move(*key), *end};
 }

@@ -80,6 +80,7 @@ result<filter_call> read_filter_call(json_node& root, bool patches, const std::s
   auto cursor = read_cursor(s.cursor);
   if (!cursor || cursor->check != call.check) return wrong("cursor", "it is not from an answer to this body");
   call.change.progress.next_key = std::move(cursor->start);
+  call.change.progress.is_checked = !cursor->reverse;
   call.change.progress.now_ms = static_cast<std::int64_t>(cursor->revision.value);
   return call;
 }

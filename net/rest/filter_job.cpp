@@ -27,6 +27,8 @@ public:
       if (call_.change.step(std::bind_front(&filter_job::list, this),
                             std::bind_front(&filter_job::write, this)))
         failures = 0;
+      else if (!call_.change.misfit.empty())
+        return api::render_not_applied(call_.change.refusal());
       else if (progress().changed > 0 && failure_.status == 503 && ++failures < attempts_max)
         host_.pause(retry_pause);
       else
@@ -73,9 +75,9 @@ private:
   void add_progress(json_writer& out) const {
     const auto& p = progress();
     add_filter_progress(out, p);
-    // What all pages have in common is a time here, and no revision.
+    // What all pages have in common is a time here, and no revision. The flag says that the check goes on.
     const revision_t now{static_cast<std::uint64_t>(p.now_ms)};
-    if (!p.done) out.add("cursor", write_cursor({now, p.next_key, {}, false, call_.check}));
+    if (!p.done) out.add("cursor", write_cursor({now, p.next_key, {}, !p.is_checked, call_.check}));
   }
 
   /// `cause` itself if nothing was changed, and otherwise a response that says what was.

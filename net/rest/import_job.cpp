@@ -116,7 +116,7 @@ private:
 
   /// The listing lacks the collections that the caller cannot read, so those keys are checked only when they
   /// are written.
-  result<void> check_vectors_of(auto op) {
+  result<void> check_vectors_of(auto op, bool must_be_stored = false) {
     op.key.insert(0, permit_.prefix);
     if (!permit_.read.contains(op.key)) return {};
     if (!models_) {
@@ -124,7 +124,9 @@ private:
       const auto* listed = std::get_if<collection_listing>(&answer);
       models_ = listed ? collection_table::of_listing(*listed) : collection_table{};
     }
-    return check_vectors(op, models_->model_of(op.key, options_.model));
+    const auto& model = models_->model_of(op.key, options_.model);
+    if (must_be_stored && !model.clients_make_vectors()) return would_drop_vector(op.key);
+    return check_vectors(op, model);
   }
 
   result<std::vector<operation>> parse_dump_line(std::string_view text) {
@@ -137,7 +139,8 @@ private:
         valid = validate_value(put->type, put->value.view(), options_.json_depth_max);
         if (valid && put->keep_vector) valid = check_vectors_of(*put);
       } else if (const auto* vectors = std::get_if<put_embedding_operation>(&one)) {
-        valid = check_vectors_of(*vectors);
+        valid = check_vectors_of(*vectors,
+                                 !line->vector_of_model && reading_.vector != importer::former_vector::drop);
       }
       if (!valid) return valid.error();
     }

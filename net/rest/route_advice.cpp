@@ -28,7 +28,8 @@ constexpr guessed_route guessed_routes[]{
      "and its settings as JSON, such as {}; GET and DELETE work there too, and GET /v1/collections lists "
      "all"},
     {" incr incrby increment decr ", R"(count with POST /v1/incr and {"key": KEY, "by": 1})"},
-    {" expire ttl persist ",
+    {" persist ", R"(remove an expiry with POST /v1/touch and {"key": KEY, "ttl": "never"})"},
+    {" expire ttl ",
      R"(set a TTL with POST /v1/touch and {"key": KEY, "ttl": "60s"}, or with PUT /v1/kv/KEY?ttl=60s)"},
     {" kv keys key get set put range scan ",
      "write a key with PUT /v1/kv/KEY and its value as the body; GET and DELETE work there too, and for many "

@@ -385,7 +385,8 @@ std::string access_table::name_of(const principal& who) const {
   return caller == member_caller ? "(member)" : "(anonymous)";
 }
 
-access_listing access_table::list(const access_request& asked, const principal& caller) const {
+access_listing access_table::list(const access_request& asked, const principal& caller,
+                                  feature_level level) const {
   auto& c = now();
   const auto only = asked.own ? rights_of(caller)->name : asked.user;
   const bool all = !asked.own && only.empty();
@@ -393,6 +394,7 @@ access_listing access_table::list(const access_request& asked, const principal& 
   access_listing out;
   out.on = static_cast<bool>(on_since_);
   out.version = version_;
+  out.level = level;
   if (caller.token) {
     out.roles = {role_of_token(*rights_of(caller)->read.merged())};
     out.users = {{only, {out.roles.front().name}}};
@@ -405,8 +407,11 @@ access_listing access_table::list(const access_request& asked, const principal& 
     if (all || (chosen && chosen->has_role(role->name))) out.roles.push_back(*role);
   for (auto& user : c.users.rows) {
     if (!all && user.get() != chosen) continue;
-    out.users.push_back(
-        {user->name, user->roles, user->password.has_value(), {}, tag_of(user->roles, user->password)});
+    out.users.push_back({user->name,
+                         user->roles,
+                         user->password.has_value(),
+                         {},
+                         tag_of(user->roles, user->password, level)});
     if (caller.id == member_caller) out.users.back().password = user->password;
   }
   for (auto& t : c.tokens.rows)
@@ -417,21 +422,21 @@ access_listing access_table::list(const access_request& asked, const principal& 
   return out;
 }
 
-bool access_table::has_tag_for(const access_change& change) const {
-  const auto present = [this]<class Change>(const Change& what) {
+bool access_table::has_tag_for(const access_change& change, feature_level level) const {
+  const auto present = [this, level]<class Change>(const Change& what) {
     if constexpr (std::is_same_v<Change, access_role> || std::is_same_v<Change, remove_role>) {
-      if (what.name == admin_name) return tag_of(admin_role());
-      if (const auto* role = now().roles.find(what.name)) return tag_of(*role);
+      if (what.name == admin_name) return tag_of(admin_role(), level);
+      if (const auto* role = now().roles.find(what.name)) return tag_of(*role, level);
     } else if constexpr (std::is_same_v<Change, put_user> || std::is_same_v<Change, remove_user>) {
-      if (const auto* user = now().users.find(what.name)) return tag_of(user->roles, user->password);
+      if (const auto* user = now().users.find(what.name)) return tag_of(user->roles, user->password, level);
     }
     return tag_of_absent;
   };
   return !change.if_tag || tag_holds(change.if_tag, std::visit(present, change.what));
 }
 
-outcome access_table::apply(const access_change& change, index_t entry) {
-  if (!has_tag_for(change)) return outcome::tag_differs;
+outcome access_table::apply(const access_change& change, index_t entry, feature_level level) {
+  if (!has_tag_for(change, level)) return outcome::tag_differs;
   auto next = std::make_shared<content>(now());
   const auto code = std::visit([&](auto& what) { return next->apply(what, entry); }, change.what);
   if (code != outcome::applied) return code;

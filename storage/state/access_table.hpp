@@ -71,12 +71,13 @@ public:
   /// of a signed token follows its user in quotation marks.
   std::string name_of(const principal& caller) const;
   /// Precondition: `caller` may ask this.
-  access_listing list(const access_request& asked, const principal& caller) const;
+  access_listing list(const access_request& asked, const principal& caller,
+                      feature_level level = feature_level_newest) const;
 
   /// Whether the user or role has the tag that the change requires, if it requires one.
-  bool has_tag_for(const access_change& change) const;
+  bool has_tag_for(const access_change& change, feature_level level) const;
   /// Changes nothing unless the outcome is `applied`. Precondition: validate() accepts the change.
-  outcome apply(const access_change& change, index_t entry);
+  outcome apply(const access_change& change, index_t entry, feature_level level = feature_level_newest);
 
   /// For snapshots: roles, users, tokens and signing keys, in this order. Without the built-in role.
   using item = std::variant<access_role, access_user, add_token, signing_key>;

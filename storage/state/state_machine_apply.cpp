@@ -186,7 +186,7 @@ command_result state_parts::apply(const access_change& changed, caller_id author
   if (std::holds_alternative<initial_administrator>(changed.what) && access.on_since())
     return answer(outcome::applied);
   const auto before = access;
-  if (auto code = access.apply(changed, index); code != outcome::applied) return answer(code);
+  if (auto code = access.apply(changed, index, level); code != outcome::applied) return answer(code);
   disown_leases(before);
   const auto* first = std::get_if<initial_administrator>(&changed.what);
   const bool only_turned_on =
@@ -198,7 +198,7 @@ command_result state_parts::apply(const access_change& changed, caller_id author
 }
 
 command_result state_parts::apply(collection_change changed, caller_id author) {
-  if (!embedding->collections().has_tag_for(changed)) return answer(outcome::tag_differs);
+  if (!embedding->collections().has_tag_for(changed, level)) return answer(outcome::tag_differs);
   if (level >= levels::lossless_writes) {
     auto verdict = embedding->collections().complete(changed, embedding->state().model);
     verdict.revision = keys->revision();

@@ -77,9 +77,9 @@ TEST_F(live_test, keys_say_what_is_left_of_them) {
   const auto read = store.get(folder + "a");
   ASSERT_TRUE(read && read->end);
   EXPECT_GT(read->end->left_ms, 50'000);
-  EXPECT_TRUE(store.touch(folder + "a")->found);
+  EXPECT_TRUE(store.touch(folder + "a", {})->found);
   EXPECT_FALSE(store.get(folder + "a")->end);
-  EXPECT_FALSE(store.touch(folder + "b")->found);
+  EXPECT_FALSE(store.touch(folder + "b", {})->found);
   EXPECT_EQ(store.increment(folder + "n", 2, key_end::after(60'000))->value, 2);
   EXPECT_EQ(store.increment(folder + "n")->value, 3);
   const auto page = store.scan(range_of(folder));

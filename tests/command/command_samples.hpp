@@ -143,6 +143,12 @@ inline std::vector<command> level_30_commands() {
           {{}, {}, transaction{{}, {transaction{{}, {patch}, {patch}}}, {}}}};
 }
 
+/// Commands of format version 25.
+inline std::vector<command> level_31_commands() {
+  const collection_settings own_vectors{.prefix = "c/", .model = client_vectors(2)};
+  return {{{}, {}, collection_change{.name = "c", .settings = own_vectors, .kept = metric_setting}}};
+}
+
 /// Commands of format version 23.
 inline std::vector<command> level_29_commands() {
   return {{{}, {}, access_change{signing_key{"admin", "k", signature_algorithm::es256, "der"}}},

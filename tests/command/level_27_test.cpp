@@ -18,13 +18,14 @@ TEST(level_27, its_commands_round_trip_and_need_it) {
 
 // The log has tags, so every later build has to compute the same ones.
 TEST(level_27, tags_keep_their_values) {
-  EXPECT_EQ(tag_of(access_role{"r", {"a/"}, {"b/"}, {permission::monitor}, {{"c", "d"}}}),
+  EXPECT_EQ(tag_of(access_role{"r", {"a/"}, {"b/"}, {permission::monitor}, {{"c", "d"}}}, 27),
             15'210'657'211'034U);
-  EXPECT_EQ(tag_of({"r"}, password_hash{{1}, {2}}), 113'537'891'180'869U);
+  EXPECT_EQ(tag_of({"r"}, password_hash{{1}, {2}}, 27), 113'537'891'180'869U);
   EXPECT_EQ(tag_of(collection_settings{.prefix = "p/",
                                        .fields = {"title"},
                                        .tie_break = read_tie_break("n:desc").value(),
-                                       .rules = {{"q", true, {"p/1"}, {}}}}),
+                                       .rules = {{"q", true, {"p/1"}, {}}}},
+                   27),
             14'919'655'982'997U);
 }
 

@@ -170,6 +170,12 @@ void make_retrieval_seeds(const seed_sink& keep) {
     entries += entry_of(0, 1, c);
   }
   keep("apply", "level-30", entries);
+  entries += entry_of(0, 1, {{}, {}, raise_feature_level{levels::checked_writes}});
+  for (int number = 0; const auto& c : samples::level_31_commands()) {
+    keep("commands", "level-31-" + std::to_string(number++), '\0' + std::string(encode_command(c).view()));
+    entries += entry_of(0, 1, c);
+  }
+  keep("apply", "level-31", entries);
   keep("json_patches", "every-operation",
        std::string{samples::some_json_patch}.append("\n").append(samples::some_patched_value));
   std::vector<request> searches;

@@ -94,7 +94,8 @@ export class Client extends Store {
    * and throw `CursorGone` if the node that has them is lost, or was not asked for a minute.
    *
    * A text search without `distinct` that has no words or is sorted by fields goes on to its last match, and throws
-   * `CursorGone` only if matches have changed meanwhile, or with `snapshot: false` the reading of its words.
+   * `CursorGone` where writes could make a key come twice or never. With `snapshot: false`, only a new reading of its
+   * words does.
    */
   async *searchPages<T = unknown>(
     q?: string,

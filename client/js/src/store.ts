@@ -103,7 +103,7 @@ export class Store {
     return (await this.write<{ value: Int64 }>(request, options, "value")).value;
   }
 
-  /** Gives a key another expiry, or none. Returns whether it exists. */
+  /** Gives a key another `ttl` or `lease`; `ttl: "never"` removes its expiry. Returns whether it exists. */
   async touch(key: Key, options: Expiry & CallOptions = {}): Promise<boolean> {
     checkNames(options, ...EXPIRY);
     const request = post("/v1/touch", transactions.touchInJson({ ...options, key }));

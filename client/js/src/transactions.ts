@@ -181,7 +181,8 @@ export function incrInJson(incr: Operations["incr"]): object {
 }
 
 export function touchInJson(touch: Operations["touch"]): object {
-  return { key: keyInJson(touch.key), ...expiryOf(touch) };
+  const removes = touch.ttl === "never" && touch.lease === undefined;
+  return { key: keyInJson(touch.key), ...(removes ? { ttl: "never" } : expiryOf(touch)) };
 }
 
 function patchInJson({ key, value, vector }: Operations["patch"]): object {

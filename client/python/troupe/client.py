@@ -126,7 +126,10 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         return protocol.item_in(self._transport.call(protocol.get(key, revision, stale, with_revisions=True, vectors=vectors)))
 
     def touch(self, key: Key, *, ttl: Optional[Duration] = None, lease: Union[int, Lease, None] = None) -> bool:
-        """Gives a key another end, as ``set`` would, and leaves its value. Returns whether the key exists."""
+        """Gives a key another ``ttl`` or ``lease``, and leaves its value. Returns whether the key exists.
+
+        One of the two is required. ``ttl="never"`` removes the expiry.
+        """
         answer = self._call_with(lease, protocol.touch(key, ttl, lease))
         return not protocol.is_absent(answer) and bool(protocol.field(protocol.json_in(answer), "found"))
 

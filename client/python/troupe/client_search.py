@@ -123,8 +123,8 @@ class SearchMethods(ClientBase):
         asked for a minute, and BadSearch if there are more hits.
 
         A text search without ``distinct`` that has no words or is sorted by fields goes on to its last match, and
-        raises CursorGone only if matches have changed meanwhile. With ``snapshot=False`` any node finds each page,
-        and only a new reading of the words raises it. A value that does not change meanwhile comes exactly once.
+        raises CursorGone where writes could make a key come twice or never. With ``snapshot=False`` any node finds each
+        page, and only a new reading of the words raises it. A value that does not change meanwhile comes exactly once.
         """
         if limit == 0 or options.keys() & {"paged", "cursor"}:
             raise InvalidRequest("search_pages needs a limit above 0, and sets paged and cursor itself")

@@ -15,7 +15,7 @@ json_patch_result apply_operation(write_transaction& txn, json_patch_operation& 
   const auto* before = txn.keys().find(op.key);
   if (before == nullptr) return refuse(outcome::key_absent, {});
   const auto former = before->value.loaded();
-  const auto patched = patch_json(former.view(), *steps, op.value_bytes_max);
+  const auto patched = patch_json(former.view(), *steps, op.value_bytes_max, txn.level());
   txn.budget().spend_bytes(patched.work);
   if (patched.code != outcome::applied) return refuse(patched.code, patched.cause);
   txn.put(op.key, blob{patched.bytes}, before->type(), key_end::kept(), true, patched.has_same_strings);

@@ -85,9 +85,8 @@ def load(run, drop=False):
         fits = not entry.vector or len(entry.vector) == run.model.dimension(key)
         if fits and entry.expiry in (None, "ttl", run.lease):
             usable.append((line, key, entry))
-    drop = drop or any(len(line) > 1 << 20 for line, _, _ in usable)  # Such a dump takes several transactions.
     if usable:
-        _import(run, {key: entry for _, key, entry in usable}, "--format=dump", drop=drop,
+        _import(run, {key: entry for _, key, entry in usable}, "--format=dump", "--replace", drop=drop,
                 stdin=b"".join(line + b"\n" for line, _, _ in usable))
 
 
@@ -117,7 +116,7 @@ def restore(run, prefix="", mode=None):
     occupied = not mode and bool(before.under(prefix))
     differs = not mode and any(before.collections.get(name, one) != one for name, one in run.backup.collections.items())
     done = run.nodes.troupe("restore", run.nodes.folder / "backup.snap", *[f"--prefix={prefix}"] * bool(prefix),
-                            *[mode] * bool(mode),
+                            *[mode] * bool(mode), "--drop-vector",
                             refused=occupied or (None if differs or _may_conflict(before, run.backup) else False))
     if occupied:
         return

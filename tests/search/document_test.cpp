@@ -117,9 +117,8 @@ TEST(extract, takes_all_fields_and_elements_of_a_large_value) {
   const auto nested = [](std::size_t depth) {
     return R"({"b":)" + std::string(depth, '[') + "true" + std::string(depth, ']') + "}";
   };
-  EXPECT_EQ(shown(of_json(nested(json_depth_max - 1))), list{"b:true"});
-  EXPECT_TRUE(of_json(nested(json_depth_max)).is_partial);
-  EXPECT_TRUE(of_json(std::string(2'000'000, '[')).is_partial);
+  EXPECT_EQ(shown(of_json(nested(1'000'000))), list{"b:true"});
+  EXPECT_TRUE(of_json(std::string(2'000'000, '[')).is_unreadable);
 
   std::string fields = "{";
   for (int i = 0; i < 5'000; ++i)

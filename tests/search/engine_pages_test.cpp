@@ -277,7 +277,7 @@ TEST(select_members, leaves_other_values_whole) {
     EXPECT_EQ(selected(value, {"a.b"}), value);
   EXPECT_EQ(selected(R"({"b":1} and more)", {"a"}, media_type::text), R"({"b":1} and more)");
   const auto deep = std::string(100'000, '[') + std::string(100'000, ']');
-  EXPECT_LT(selected(deep, {"a"}).size(), 3 * json_depth_max);
+  EXPECT_LT(selected(deep, {"a"}).size(), 3 * json_recursion_max);
 }
 
 } // namespace

@@ -50,7 +50,8 @@ bool model_keeper::must_keep(const embedding_model& now, bool has_vectors, std::
   if (now_ms < next_warning_ms_) return true;
   next_warning_ms_ = now_ms + 60'000;
   if (is_allowed)
-    spdlog::warn("embedding: this node names \"{}\", and the vectors of \"{}\" stay until all voters do; "
+    spdlog::warn("embedding: this node names \"{}\" with its settings, and the vectors of \"{}\" stay until "
+                 "all voters do; "
                  "`troupe status` says which differ",
                  options_.model.name, now.name);
   else if (is_later)

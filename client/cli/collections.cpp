@@ -139,11 +139,14 @@ result<command_result> put_collection(client& store, const collection_arguments&
   if (edits_rules(a) || (a.dimension && a.metric.empty())) {
     const auto listing = store.collections(a.name);
     if (!listing) return listing.error();
+    bool withholds_rules = false;
     for (const auto& found : listing->collections) {
       present = found.settings;
       if (found.tag != tag_of_absent) change.if_tag = found.tag;
+      withholds_rules = std::ranges::any_of(
+          found.warnings, [](const std::string& one) { return one.contains("may not read are not shown"); });
     }
-    if (edits_rules(a) && !present.rules.empty() && !change.if_tag)
+    if (edits_rules(a) && withholds_rules)
       return failure{failure_kind::invalid, "you may not see all of the present rules, so they cannot be "
                                             "kept; give all rules with --rules-file, or add --reset rules"};
     if (edits_rules(a) && listing->collections.empty()) change.if_tag = tag_of_absent;

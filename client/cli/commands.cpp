@@ -49,6 +49,7 @@ struct batch_arguments : cli_options {
   std::string file;
   std::string encoding;
   bool embed = false;
+  bool keep_vector = false;
   bool drop_vector = false;
 };
 
@@ -275,9 +276,15 @@ exit_code run_bulk(const batch_arguments& o) {
   client store{o.endpoints, o.client};
   const bool may_drop = o.drop_vector || file->has_only_model_vectors;
   if (const auto fits = vector_check{store}.check(file->write, may_drop); !fits) return say(o, fits.error());
-  for (auto& one : file->write.success)
-    if (auto* put = std::get_if<put_operation>(&one); put != nullptr && o.drop_vector)
-      put->drop_vector = !put->keep_vector;
+  auto& operations = file->write.success;
+  for (auto one = operations.begin(); one != operations.end(); ++one) {
+    auto* put = std::get_if<put_operation>(&*one);
+    const bool has_vector =
+        one + 1 != operations.end() && std::holds_alternative<put_embedding_operation>(one[1]);
+    if (put == nullptr || has_vector || put->keep_vector || put->drop_vector) continue;
+    put->keep_vector = o.keep_vector;
+    put->drop_vector = o.drop_vector;
+  }
   report_superseded_vectors(o, file->superseded_vectors);
   const auto count = net::count_items(file->write);
   auto done = store.transact(std::move(file->write), o.embed);
@@ -413,7 +420,11 @@ void add_batch_commands(CLI::App& app, cli_actions& actions) {
   bulk->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
   add_encoding_option(bulk, o.encoding);
   add_embed(*bulk, o.embed);
-  bulk->add_flag("--drop-vector", o.drop_vector, "confirm that vectors of clients may be lost");
+  bulk->add_flag("--drop-vector", o.drop_vector,
+                 "written values lose the vectors of clients, unless they bring one that fits");
+  bulk->add_flag("--keep-vector", o.keep_vector,
+                 "written values keep the vectors that clients stored for them")
+      ->excludes("--drop-vector");
   actions[bulk] = run_with(given, run_bulk);
 
   auto* txn = add_command(app, "txn",

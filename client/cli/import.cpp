@@ -434,7 +434,8 @@ void add_import_command(CLI::App& app, cli_actions& actions) {
       ->add_option("--prefix", o.prefix,
                    "prefix to add to each key; with --from or --etcd: only keys with this prefix")
       ->check(not_empty);
-  command->add_flag("--drop-vector", o.drop_vector, "confirm that vectors of clients may be lost");
+  command->add_flag("--drop-vector", o.drop_vector,
+                    "written values lose the vectors of clients, unless they bring one that fits");
   const auto of_files = add_reading_options(*command, o);
   auto* from =
       command->add_option("--from", o.source, "copy from another cluster, at one revision: its peer ports")

@@ -322,7 +322,8 @@ void add_restore_command(CLI::App& app, cli_actions& actions) {
   auto* replace = restore->add_flag("--replace", o.replace, "overwrite keys that exist");
   restore->add_flag("--missing-only", o.missing_only, "write only the keys that do not exist now")
       ->excludes(replace);
-  restore->add_flag("--drop-vector", o.drop_vector, "confirm that vectors of clients may be lost");
+  restore->add_flag("--drop-vector", o.drop_vector,
+                    "written values lose the vectors of clients, unless they bring one that fits");
   restore->add_flag("--expose-keys", o.expose_keys, "load the keys of a cluster with users into an open one");
   add_moment_options(*restore, o.archive)->excludes(file);
   actions[restore] = run_with(given, run_restore);

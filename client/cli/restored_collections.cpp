@@ -82,11 +82,16 @@ public:
     return true;
   }
 
+  collection_settings settings_for(const collection& one) const {
+    const auto* same = present_.named(one.name);
+    const bool keeps_keys = same != nullptr && prefixes_overlap(same->settings.prefix, one.settings.prefix);
+    return keeps_keys ? with_protection_of(same->settings, one.settings) : one.settings;
+  }
+
   /// Returns whether it was written.
   result<bool> write(const collection& one) {
     const auto* same = present_.named(one.name);
-    const bool keeps_keys = same != nullptr && prefixes_overlap(same->settings.prefix, one.settings.prefix);
-    const auto settings = keeps_keys ? with_protection_of(same->settings, one.settings) : one.settings;
+    const auto settings = settings_for(one);
     if (settings != one.settings)
       report(o_, "warning",
              "the collection " + one.name + " keeps " +
@@ -165,7 +170,7 @@ restore_collections(const load_arguments& o, client& to, const collection_table&
   std::vector<std::string> embedded_anew;
   // What this table refuses, the cluster will refuse too.
   for (const auto* one : wanted)
-    planned.apply({one->name, one->settings}, index_t{1}, embedded_anew);
+    planned.apply({one->name, restorer.settings_for(*one)}, index_t{1}, embedded_anew);
   if (const auto agreed = before_writing(planned); !agreed) return agreed.error();
   std::vector<std::string> names;
   for (const auto* one : wanted) {

@@ -1,6 +1,7 @@
 #include "client/cli/where.hpp"
 
 #include "client/cli/progress.hpp"
+#include "command/json_merge.hpp"
 #include "command/json_patch_steps.hpp"
 #include "formats/json/filter_progress.hpp"
 
@@ -51,9 +52,10 @@ exit_code run_where(const cli_options& o, const filter_selection& selected,
   auto text = std::to_string(done->matched) + " matched, " + std::to_string(done->changed) +
               (patch ? " patched" : " deleted");
   if (done->conflicts > 0)
-    text += ", " + std::to_string(done->conflicts) + " left because " +
-            (patch && is_json_patch(*patch) ? "the patch fails on them, or " : "") +
-            (selected.until ? "they were written later" : "others kept writing them");
+    text +=
+        ", " + std::to_string(done->conflicts) + " left because " +
+        (patch && (is_json_patch(*patch) || has_dotted_name(*patch)) ? "the patch fails on them, or " : "") +
+        (selected.until ? "they were written later" : "others kept writing them");
   if (done->skipped > 0)
     text += ", " + std::to_string(done->skipped) + " left because they are no JSON objects";
   if (selected.dry_run) text += " (dry run)";

@@ -36,9 +36,10 @@ private:
   error explained(const error& why, std::string_view line) {
     const auto number = reader().lines();
     if (auto valid = net::check_json(line, net::json_depth_any + 1, {number}); !valid) return valid.error();
-    return refusal(
-        to_string(place{number}) + ": " + why.detail +
-        (at_first_ && !given().form ? ". If the lines are records and not a dump, add --format jsonl" : ""));
+    return refusal(to_string(place{number}) + ": " + why.detail +
+                   (at_first_ && !given().form && !why.detail.contains("--drop-vector")
+                        ? ". If the lines are records and not a dump, add --format jsonl"
+                        : ""));
   }
 
   void add_prefix(item& to) const {

@@ -26,6 +26,15 @@ bool has_own_keys(const description& about) {
   return about.form == format::dump || about.form == format::directory;
 }
 
+/// A TTL that has run since the dump was made may begin anew. `stored` is null if the key does not expire.
+bool keeps_end(const key_end& written, const item_end* stored) {
+  constexpr std::int64_t slack_ms = 1'000;
+  if (written == key_end::kept()) return true;
+  if (stored == nullptr) return written == key_end{};
+  if (stored->lease) return written == key_end::with(stored->lease);
+  return written.when == key_end::kind::after && stored->left_ms <= written.ttl_ms + slack_ms;
+}
+
 /// Never 0.
 std::uint32_t hash_of_vectors(const blob& vectors) {
   return static_cast<std::uint32_t>(hash_of_bytes(vectors.view())) | 1U;
@@ -128,8 +137,10 @@ result<void> overwrite_check::add(const item& one, const description& about) {
                       .line = static_cast<std::uint32_t>(one.where.line),
                       .fields = fields_of(one, about),
                       .vector = embedding != nullptr ? hash_of_vectors(embedding->vectors) : 0,
-                      .has_end = put->end != key_end{},
-                      .names_vector = embedding != nullptr || put->keep_vector || put->drop_vector});
+                      .names_vector = embedding != nullptr || put->keep_vector || put->drop_vector,
+                      .end = put->end});
+  if (given_.existing == existing_records::merge && about.shape.empty() && has_dotted_name(put->value.view()))
+    dotted_records_.try_emplace(records_.back().fields, put->value.view());
   list_key(one.key());
   return {};
 }
@@ -170,8 +181,10 @@ std::optional<overwrite_check::loss> overwrite_check::loss_of(const key_value& s
     return loss{"has coordinates, but would not put them into the field " + in_quotes(*point) + " of " + key,
                 choice{"--point", *point + coordinates_, "Update the place in " + in_quotes(*point)}};
   if (merges) {
-    if (about.shape.find('.') == std::string::npos) return std::nullopt;
-    const auto misfit = merge_json(object, about.shape, SIZE_MAX).misfit;
+    const auto dotted = dotted_records_.find(own.fields);
+    const auto& patch = dotted != dotted_records_.end() ? dotted->second : about.shape;
+    if (!patch.contains('.')) return std::nullopt;
+    const auto misfit = merge_json(object, patch, SIZE_MAX).misfit;
     return misfit.empty() ? std::nullopt
                           : std::optional{loss{"cannot be merged into " + key + ": " + misfit}};
   }
@@ -204,9 +217,11 @@ bool overwrite_check::compare(const query_result& page, std::size_t item, const 
   auto found = changes && !syncs() ? loss_of(stored, own, about) : std::nullopt;
   if (!found && has_vector && own.vector != 0 && own.vector != hash_of_vectors(page.vectors[item].vectors))
     found = loss{"would overwrite another vector of " + quoted_key(stored.key)};
-  if (!found && given_.existing != existing_records::merge && page.end_of(item) != nullptr && !own.has_end)
-    found = loss{"would remove the TTL or lease of " + quoted_key(stored.key),
-                 about.key_field && !syncs() ? std::optional{merge_choice()} : std::nullopt};
+  if (!found && given_.existing != existing_records::merge && !keeps_end(own.end, page.end_of(item)))
+    found =
+        loss{std::string{own.end == key_end{} ? "would remove the TTL or lease" : "would change the expiry"} +
+                 " of " + quoted_key(stored.key),
+             about.key_field && !syncs() ? std::optional{merge_choice()} : std::nullopt};
   if (found && losses_++ == 0) first_loss_ = {subject() + found->text, found->remedy};
   return true;
 }

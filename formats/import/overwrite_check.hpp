@@ -9,10 +9,11 @@
 #include "formats/import/target.hpp"
 
 #include <deque>
+#include <map>
 
 namespace troupe::importer {
 
-/// Call the functions in their order, and none after an error. If the prefix has keys, it keeps 32 bytes for
+/// Call the functions in their order, and none after an error. If the prefix has keys, it keeps 56 bytes for
 /// each record, and up to `listed_key_bytes_max` of their keys. Errors of the reader are passed on as they
 /// are.
 class overwrite_check {
@@ -38,9 +39,9 @@ private:
     std::uint32_t line = 0;
     std::uint32_t fields = 0; ///< This is its number in fields_; `no_object` for another value.
     // Only a line of a dump has these.
-    std::uint32_t vector = 0; ///< a hash of its vectors; 0: it has none
-    bool has_end = false;
+    std::uint32_t vector = 0;  ///< a hash of its vectors; 0: it has none
     bool names_vector = false; ///< It has one, or says what becomes of the stored one.
+    key_end end = {};
   };
   static constexpr std::uint32_t no_object = UINT32_MAX;
   struct loss {
@@ -72,6 +73,8 @@ private:
   std::vector<std::string> keys_;       ///< of records_; only the least and the greatest if they are too many
   std::size_t key_bytes_ = 0;
   field_sets fields_;
+  /// For a merge: one record for each number of fields_ that has a name with a dot.
+  std::map<std::uint32_t, std::string> dotted_records_;
   std::uint32_t fields_of_table_ = 0;
   std::uint64_t losses_ = 0;
   loss first_loss_;

@@ -252,7 +252,7 @@ inline constexpr auto scalars = std::to_array<parameter>({
      .reader = {kind::boolean, set_flag<&r::relevant>},
      .schema = any_boolean,
      .meaning = "Only the [nearer values](../internals/ranking.md#limiting-what-is-found-by-meaning) are "
-                "found by meaning. That is the default with `sort` or `facets`.",
+                "found by meaning. That is the default with `sort`, `facets` or `limit=0`.",
      .details = "It applies in semantic and hybrid mode, also to the counts.",
      .option = {"in semantic and hybrid mode, return and count only close matches"}},
     {.name = "relevant_after_filter",

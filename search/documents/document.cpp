@@ -133,17 +133,29 @@ private:
 
 /// Unlike "{{name}}", such a text is meant as JSON even if it is malformed.
 bool begins_with_member(std::string_view value) {
-  if (!begins_like_record(value)) return false;
-  const auto next = value.find_first_not_of(" \t\r\n", value.find('{') + 1);
-  return next != std::string_view::npos && value[next] == '"';
+  constexpr std::string_view blanks = " \t\r\n";
+  auto rest = without_utf8_mark(value);
+  const auto skip = [&](std::string_view signs) {
+    rest.remove_prefix(std::min(rest.find_first_not_of(signs), rest.size()));
+  };
+  skip("[ \t\r\n");
+  if (!rest.starts_with('{')) return false;
+  rest.remove_prefix(1);
+  skip(blanks);
+  // Python and JavaScript print names in single quotation marks, or in none.
+  if (rest.starts_with('"') || rest.starts_with('\'')) return true;
+  skip("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
+  skip(blanks);
+  return rest.starts_with(':');
 }
 
 } // namespace
 
 bool begins_like_record(std::string_view value) {
   const auto text = without_utf8_mark(value);
-  const auto first = text.find_first_not_of("[ \t\r\n");
-  return first != std::string_view::npos && text[first] == '{';
+  const auto first = text.find_first_not_of(" \t\r\n");
+  return first != std::string_view::npos &&
+         (text[first] == '{' || (text[first] == '[' && text.contains('{')));
 }
 
 bool is_untyped_record(const document& d) {

@@ -66,7 +66,7 @@ struct extracted {
   bool is_unreadable = false;
 };
 
-/// Returns whether text or bytes may be a record: they begin as a JSON object does, or an array of objects.
+/// Returns whether text or bytes may be a record: they begin as a JSON object does, or as an array with one.
 bool begins_like_record(std::string_view value);
 /// Returns whether extract() reads a value of another type as JSON, because it is a valid record.
 bool is_untyped_record(const document& d);

@@ -38,7 +38,8 @@ void time_units::add(double number) {
   const auto rank = rank_of_unit(number);
   const auto time = number * microseconds_in_unit[rank];
   units_ |= static_cast<std::uint8_t>(1U << rank);
-  has_distant_ = has_distant_ || time < year_2001 || time >= year_2100;
+  has_distant_ = has_distant_ || time < year_2001 || time >= year_2100 ||
+                 (rank == 0 && std::fmod(number, 86'400'000) == 0);
 }
 
 std::int64_t time_of(double number) {

@@ -26,12 +26,13 @@ std::pair<std::string_view, double> unit_of(double number);
 class time_units {
 public:
   /// In any unit, a smaller number is within an hour of the beginning of 1970. Mostly it is 0 or -1, for
-  /// "never".
-  static bool tells_unit(double number) { return number <= -3'600 || number >= 3'600; }
+  /// "never". So is the largest integer of 64 bits.
+  static bool tells_unit(double number) { return number <= -3'600 || (number >= 3'600 && number != 0x1p63); }
 
   void add(double number);
   /// Returns whether the numbers have the sizes of several units, and some of them are no times from 2001 to
-  /// 2099. They may then be of one unit, as the birthdays of 1969 and of 1990 in milliseconds are.
+  /// 2099. They may then be of one unit, as the birthdays of 1969 and of 1990 in milliseconds are. Seconds
+  /// that are whole days in milliseconds count as no such times.
   bool are_in_doubt() const { return has_distant_ && !std::has_single_bit(units_); }
 
 private:

@@ -61,7 +61,8 @@ bool is_placeholder(std::string_view text) {
 }
 
 bool has_field_of(const known_fields& known, const query_node& n) {
-  return n.tag == query_node::type::has_field ? known.contains_path(n.field) : known.contains(n.field);
+  return n.tag == query_node::type::has_field || n.implied ? known.contains_path(n.field)
+                                                           : known.contains(n.field);
 }
 
 /// Returns whether the field, or one around it, is there but has nothing in it: only null, [] or {}.
@@ -154,7 +155,7 @@ void change_check::warn(const std::string& text) {
 
 void change_check::doubt(const std::string& text, const query_node& at) {
   if (request_.strict && has_matches_ && doubt_.code == search_outcome::ok)
-    doubt_ = bad_search("filter", text + unless_meant, at.begin, at.end);
+    doubt_ = bad_search("filter", text + (unless_meant + (text.ends_with('?') ? 1 : 0)), at.begin, at.end);
   warn(text);
 }
 
@@ -201,12 +202,15 @@ void change_check::check_string(const query_node& n, bool excludes) {
 
 void change_check::check_field(const query_node& n, bool negated) {
   if (std::ranges::any_of(plans_, [&](const search_plan& p) { return has_field_of(p.known(), n); }) ||
-      is_empty_field(plans_, n.field) || (negated && asks_for_patched_field(n, request_)))
+      (negated && asks_for_patched_field(n, request_)))
     return;
   std::string text;
   for (const auto& p : plans_)
     if (auto one = unknown_field(p.known(), n.field); one.size() > text.size()) text = std::move(one);
+  const bool is_empty = is_empty_field(plans_, n.field);
+  if (is_empty && !text.ends_with('?')) return;
   if (!negated || !has_matches_) return warn(text);
+  if (is_empty) return doubt(text, n); // A field with a similar name has values.
   // The values of one tenant may all lack a field that those of others have.
   if (std::ranges::none_of(fields_elsewhere_, [&](auto& known) { return has_field_of(known, n); }))
     refuse(request_.strict && !text.ends_with('?') ? text + ", so it excludes nothing" + unless_meant : text,

@@ -62,11 +62,16 @@ std::uint32_t mark_of_words(std::span<const search_plan> plans) {
   return sum;
 }
 
+const std::string& collation_of(const search_plan& p) {
+  return p.request.collation.empty() && p.index.of ? p.index.of->settings.collation : p.request.collation;
+}
+
 void choose_numeric_fields(std::span<search_plan> plans) {
   std::optional<field_values> values;
   for (auto& p : plans)
     for (const auto& key : p.order.keys) {
-      if (key.field.starts_with('@')) continue;
+      // A collation with this keyword orders digits in its own way, as for versions: "1.9" before "1.10".
+      if (key.field.starts_with('@') || collation_of(p).contains("-kn")) continue;
       if (!values) values = visible_values(plans);
       if (values->has_only_numerals(key.field)) p.order.numeric_fields.push_back(key.field);
     }

@@ -143,7 +143,9 @@ private:
   }
 
   bool has_any_time(const std::string& field) const {
-    const auto is_time = [](std::string_view text) { return time_of_string(text).has_value(); };
+    const auto is_time = [](std::string_view text) {
+      return !text.ends_with("infinity") && time_of_string(text).has_value();
+    };
     return values_.find_string(field, strings_max(), is_time).has_value();
   }
 

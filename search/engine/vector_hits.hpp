@@ -21,7 +21,7 @@ inline bool has_floor(const search_plan& p) {
 /// every value with a vector would be sorted or counted. has_floor() overrides it.
 inline bool wants_relevant(const search_plan& p) {
   const auto& request = p.request;
-  const bool is_default = !request.sort.empty() || !request.facets.empty();
+  const bool is_default = !request.sort.empty() || !request.facets.empty() || request.limit == 0;
   return (request.relevant.value_or(is_default) || request.relevant_after_filter) && !has_floor(p) &&
          !p.query.needs_words;
 }

@@ -25,7 +25,7 @@ def test_a_key_ends(cli):
     assert 3_590_000 < end_of(cli, "a")["ttl_ms"] <= 3_600_000
     cli.ok("put", "a", "w", "--ttl", "keep")
     assert end_of(cli, "a")
-    cli.ok("touch", "a")
+    cli.ok("touch", "a", "--ttl=never")
     assert end_of(cli, "a") == {}
     cli.ok("touch", "a", "--ttl", "100ms")
     wait_until(lambda: cli("get", "a")[0] == NO, 10, "the key has ended")

@@ -39,7 +39,7 @@ TEST(level_31, definitions_with_alike_names_have_different_tags) {
 
 // The log has tags, so every later build has to compute the same ones.
 TEST(level_31, tags_keep_their_values) {
-  EXPECT_EQ(tag_of({"r"}, password_hash{{1}, {2}}, level), 0U);
+  EXPECT_EQ(tag_of({"r"}, password_hash{{1}, {2}}, level), 225'121'582'780'407U);
 }
 
 TEST(level_31, every_kind_of_patch_refuses_the_same_stray_members) {

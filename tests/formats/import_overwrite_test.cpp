@@ -86,7 +86,8 @@ TEST_F(import_overwrites, a_record_is_updated_unless_it_would_lose_a_field_that_
   put("p/t", "a letter", media_type::text);
   for (const auto& given : {options{}, merge_})
     EXPECT_THAT(import("id,price\nt,1\n", given), HasSubstr("no JSON object"));
-  EXPECT_EQ(import(R"({"key":"t","value":1})"), "") << "A dump overwrites.";
+  EXPECT_THAT(import(R"({"key":"t","value":1})"), HasSubstr("another value"));
+  EXPECT_EQ(import(R"({"key":"t","value":"a letter"})"), "");
 }
 
 TEST_F(import_overwrites, a_user_who_may_only_write_has_to_ask_for_replacing) {

@@ -97,7 +97,8 @@ TEST_F(http_api_test, operations_say_when_their_keys_end) {
 
   const auto txn = accepted(post("/v1/txn", R"({"success":[
     {"put":{"key":"a","value":"x","ttl":"500ms"}}, {"incr":{"key":"n"}}, {"incr":{"key":"n","ttl":"1s"}},
-    {"incr":{"key":"n","by":2,"lease":7}}, {"touch":{"key":"a"}}, {"touch":{"key":"b","lease":7}}]})"));
+    {"incr":{"key":"n","by":2,"lease":7}}, {"touch":{"key":"a","ttl":"never"}},
+    {"touch":{"key":"b","lease":7}}]})"));
   EXPECT_EQ(
       transaction_of(txn).success,
       (std::vector<operation>{put_operation{"a", blob{"x"}, media_type::text, key_end::after(500)},

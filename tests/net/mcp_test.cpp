@@ -241,7 +241,7 @@ TEST(mcp, a_cursor_is_offered_only_with_all_the_hits_before_it) {
   EXPECT_FALSE(cut.output("").as_object().contains("cursor"));
 
   const auto last = play(call("search", R"({"offset":9975,"limit":50})"), {page(25)});
-  EXPECT_THAT(last.asked.at(0).body, HasSubstr(R"("paged":true,"snapshot":false)"));
+  EXPECT_THAT(last.asked.at(0).body, HasSubstr(R"("paged":true})"));
   EXPECT_EQ(last.output("/cursor"), "after 25");
 
   const auto further =
@@ -258,10 +258,13 @@ TEST(mcp, the_empty_members_of_a_facet_count_as_not_given) {
   EXPECT_THAT(found.asked.at(0).body, HasSubstr(R"("facets":["a:5",{"field":"b","by":0.10}])"));
 }
 
-TEST(mcp, a_search_without_hits_counts_partial_matches_but_does_not_look_for_the_nearest) {
+TEST(mcp, a_sum_and_a_count_without_hits_leave_out_partial_matches) {
   const auto none = answer(R"({"hits":[],"total":0})");
-  const auto found = play(call("search", R"({"query":"a b","limit":0})"), {none, none});
-  EXPECT_THAT(found.asked.at(1).body, HasSubstr(R"("fill":1,)"));
+  for (const auto* asked : {R"({"query":"a b","limit":0})", R"({"query":"a b","facets":["c:stats=n"]})"}) {
+    const auto found = play(call("search", asked), {none});
+    EXPECT_THAT(found.asked.at(0).body, HasSubstr(R"("fill":0,)"));
+    EXPECT_EQ(found.output("/total"), 0);
+  }
 }
 
 TEST(mcp, a_filter_that_finds_nothing_is_no_error_and_has_its_hints) {

@@ -315,8 +315,9 @@ def test_import_from_another_cluster_with_vectors(make_cluster):
     assert contents(cli) == contents(Cli(peers(source)), "v/")
     assert keys(post(target.nodes[0], "/v1/search", {"mode": "semantic", "vector": [7.2, 0, 0], "limit": 2})) == ["v/7", "v/8"]
 
-    code, out, error = Cli(peers(other_model))("import", "--from", peers(source)[0])
-    assert (code, out) == (OK, b"21 items written\n") and "the vectors of the backup are left out" in error
+    assert "--drop-vector" in Cli(peers(other_model)).refused("import", "--from", peers(source)[0], code=NO)
+    code, out, error = Cli(peers(other_model))("import", "--from", peers(source)[0], "--drop-vector")
+    assert (code, out) == (OK, b"21 items written\n") and "left out the vectors" in error
     assert not keys(post(other_model.nodes[0], "/v1/search", {"mode": "semantic", "vector": [7.2, 0, 0], "limit": 2}))
     cli.refused("--timeout", "1s", "import", "--from", "127.0.0.1:1", code=UNAVAILABLE)
 

@@ -168,10 +168,10 @@ def test_an_import_is_checked_against_the_collection_that_it_writes_to(make_clus
     token = new_user(cluster, read=read, write=[""], cluster=["monitor"])["token"]
     line = json.dumps({"key": "1", "value": "x", "vector": [1, 0]})
     for prefix, status in (("photos/", 200), ("other/", 400)):
-        answer = cluster.nodes[0].request("POST", f"/v1/import?format=dump&prefix={prefix}", line,
+        answer = cluster.nodes[0].request("POST", f"/v1/import?format=dump&replace=true&prefix={prefix}", line,
                                           {"Authorization": f"Bearer {token}"})
         assert answer.status == status, answer
     cli = Cli(cluster.client_ports)
     cli.environment["TROUPE_TOKEN"] = token
-    cli.ok("import", "--prefix", "photos/a", stdin=line.encode())
+    cli.ok("import", "--replace", "--prefix", "photos/a", stdin=line.encode())
     assert manage(cluster, "GET /v1/search?like=photos/1")["hits"][0]["key"] == "photos/a1"

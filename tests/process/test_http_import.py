@@ -101,7 +101,7 @@ def test_an_import_needs_permission_for_its_keys_and_its_collection(cluster, nod
     assert post(node, "prefix=w/&replace=true", FILMS, **writer)["written"] == 2
     assert '"r/2"' in post(node, "prefix=r/&replace=true", FILMS, 403, **writer)["detail"]
     deletes = b'{"key":"a","value":1}\n{"delete":"1"}\n'
-    assert "may not read" in post(node, "prefix=w/", deletes, 403, **writer)["detail"]
+    assert "may not read" in post(node, "prefix=w/&replace=true", deletes, 403, **writer)["detail"]
     assert "collections" in post(node, "collection=w", FILMS, 403, **writer)["detail"]
     assert list(stored(node)) == ["w/1", "w/2"]
     manage(cluster, "PUT /v1/collections/w", {"prefix": "w/", "language": "german"})

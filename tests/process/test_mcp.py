@@ -104,7 +104,7 @@ def test_one_call_sums_by_buckets_and_says_which_facets_are_cut(shop):
     found = shop(limit=0, facets=[{"field": "shelf", "by": 2, "stats": ["price"], "zone": ""}, "name"])
     assert [(one["value"], one["stats"]["price"]["sum"]) for one in found["facets"]["shelf"]] == [(0, 585), (2, 549)]
     assert (found["hits"], found["total"], found["facets_cut"]) == ([], 12, {"name": 12})
-    assert shop(query="cheap kettle", limit=0, mode="text")["total"] == 2
+    assert shop(query="cheap kettle", limit=0, mode="text")["total"] == 0
 
 
 @pytest.mark.parametrize("order", [{}, {"query": "row", "sort": "rank"}], ids=["plain", "sorted"])

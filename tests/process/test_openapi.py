@@ -102,8 +102,9 @@ def transactions(api):
     api("POST /v1/incr", {"key": "count", "by": -2})
     api("POST /v1/incr", {"key": BINARY}, 409)
     api("POST /v1/touch", {"key": "count", "ttl": "1h"})
-    api("POST /v1/touch", {"key": "none"}, 404)
-    operations = [{name: {"key": key}} for key in ("count", "none") for name in ("get", "touch", "incr", "delete")]
+    api("POST /v1/touch", {"key": "none", "ttl": "never"}, 404)
+    operations = [{name: {"key": key}} for key in ("count", "none") for name in ("get", "incr", "delete")]
+    operations += [{"touch": {"key": key, "ttl": "never"}} for key in ("none", BINARY)]
     operations += [{"put": {"key": "null", "value": None}}, {"delete_range": {"prefix": "", "end": "a", "all": True}}]
     rich = [{"put": {"key": "null", "value": 1, "previous": True}}, {"range": {"limit": 1, "count": True}},
             {"delete": {"key": "null", "previous": True}}]

@@ -276,9 +276,9 @@ def test_only_settings_that_change_the_vectors_embed_values_again(start, endpoin
     settled(node, put_all(node, {"new": "b"}))
     assert endpoint.embedded() == ["a", "b"]
     restart_with('document_prefix = "d: "')
-    wait_until(lambda: endpoint.embedded() == ["a", "b", "d: a", "d: b"], 30, endpoint.embedded)
+    wait_until(lambda: endpoint.embedded() == ["a", "b", "d: hello", "d: a", "d: b"], 30, endpoint.embedded)
     restart_with('document_members = { task = "passage" }')
-    wait_until(lambda: endpoint.embedded()[4:] == ["d: a", "d: b"], 30, endpoint.embedded)
+    wait_until(lambda: endpoint.embedded()[5:] == ["d: hello", "d: a", "d: b"], 30, endpoint.embedded)
 
 
 def test_an_endpoint_with_a_private_ca_is_trusted_only_with_ca_file(make_cluster, tmp_path):

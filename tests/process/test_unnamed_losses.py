@@ -115,6 +115,16 @@ def test_a_dump_needs_replace_only_where_something_stored_differs(cluster, db, c
     assert db.get("k/2") == "text"
     db.touch("k/2", ttl="1h")
     assert "remove the TTL" in cli.refused("import", stdin=dump, code=INVALID)
+    db.touch("k/2", ttl="never")
+    for later in ("never", "30d"):
+        db.touch("k/3", ttl=later)
+        assert "change the expiry" in cli.refused("import", stdin=dump, code=INVALID)
+
+
+def test_a_merge_of_records_is_checked_for_stray_members_before_it_writes(db, cli):
+    db.set("f/2", {"id": 2, "stock": {"shop": 1}})
+    lines = b'{"id": 1, "stock.shop": 3}\n{"id": 2, "stock.shop": 3}\n'
+    assert "would not change" in cli.refused("import", "--prefix=f/", "--merge", "--dry-run", stdin=lines, code=INVALID)
 
 
 def test_a_directory_updates_texts_and_removes_no_expiry(db, cli, tmp_path):

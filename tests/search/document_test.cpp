@@ -1,6 +1,7 @@
 #include "search/documents/document.hpp"
 
 #include "base/utf8.hpp"
+#include "search/documents/internal_fields.hpp"
 #include "search/documents/json_scanner.hpp"
 #include "tests/search/analysis_support.hpp"
 
@@ -44,11 +45,13 @@ TEST(extract, names_the_strings_of_json_by_their_path) {
           R"({"title":"A","author":{"name":"B","age":3,"tags":["x",["y"],{"z":"w"}]},"ok":true,"no":null})")),
       (list{"title=A", "author.name=B", "author.age=3", "author.tags=x", "author.tags=y", "author.tags.z=w",
             "title:'A'", "author.name:'B'", "author.age:3", "author.tags:'x'", "author.tags:'y'",
-            "author.tags.z:'w'", "ok:true"}));
+            "author.tags.z:'w'", "ok:true", shape_field("no") + ":false"}));
+  EXPECT_EQ(shown(of_json(R"("\ud800\u0041")")), list{"=\uFFFDA"});
   EXPECT_EQ(shown(of_json(R"( "alone" )")), list{"=alone"});
   EXPECT_EQ(shown(of_json(R"(["a","b"])")), (list{"=a", "=b"}));
   EXPECT_EQ(shown(of_json("42")), list{"=42"});
-  EXPECT_EQ(shown(of_json(R"({"a":{},"b":[],"c":"d","e":""})")), (list{"c=d", "c:'d'", "e:''"}));
+  EXPECT_EQ(shown(of_json(R"({"a":{},"b":[],"c":"d","e":""})")),
+            (list{"c=d", shape_field("a") + ":false", shape_field("b") + ":false", "c:'d'", "e:''"}));
 }
 
 TEST(extract, reads_escapes_and_numbers) {
@@ -78,9 +81,6 @@ TEST(extract, yields_nothing_of_malformed_json) {
                  R"("x)",
                  R"("x\q")",
                  R"("\u12")",
-                 R"("\ud800")",
-                 R"("\ud800\u0041")",
-                 R"("\udc00")",
                  "\"a\nb\"",
                  "01",
                  "1.",
@@ -109,6 +109,11 @@ TEST(extract, reads_text_and_bytes_as_json_if_they_hold_a_record) {
     EXPECT_EQ(shown(extract({"k", R"( {"a":"b"})", type, {}})), (list{"a=b", "a:'b'"}));
     EXPECT_EQ(shown(extract({"k", "\xEF\xBB\xBF[{\"a\":true}]", type, {}})), list{"a:true"});
   }
+  EXPECT_TRUE(
+      std::ranges::contains(shown(extract({"k", R"([1,{"a":true}])", media_type::bytes, {}})), "a:true"));
+  for (const auto* text : {"{'a': True}", "{ a : true }", R"([{"a":true)"})
+    EXPECT_TRUE(extract({"k", text, media_type::text, {}}).is_unreadable) << text;
+  EXPECT_FALSE(extract({"k", "[a link] for {name}", media_type::text, {}}).is_unreadable);
   for (const std::string text : {"42", "[1, 2]", "{name}", R"({"a":1} and more)"})
     EXPECT_EQ(shown(extract({"k", text, media_type::text, {}})), list{"=" + text});
 }

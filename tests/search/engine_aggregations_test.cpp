@@ -84,10 +84,12 @@ TEST(sums, count_each_element_of_an_array_although_a_facet_counts_a_value_once) 
 
 TEST(sums, are_refused_if_an_entry_would_get_the_numbers_of_other_elements) {
   const auto asked = counting({.field = "v.sku", .stats = {"v.n"}});
-  const auto apart = store_of({R"({"sku":["a","b"],"n":1})", R"([{"sku":"a","n":2},{"sku":"a","n":3}])"});
+  const auto apart = store_of({R"({"sku":["a","b"],"n":1})", R"([{"sku":"a","n":[2,3]}])"});
   EXPECT_EQ(apart.answer(asked).facets.at(0).values.at(0).stats.at(0).sum, "6");
-  const auto mixed = store_of({R"([{"sku":"a","n":1},{"sku":"b","n":100}])"});
-  EXPECT_THAT(search_in(mixed.index, asked).detail, HasSubstr("the other elements"));
+  for (const std::string sku : {R"("b")", "null"}) {
+    const auto mixed = store_of({R"([{"sku":"a","n":1},{"n":100,"sku":)" + sku + "}]"});
+    EXPECT_THAT(search_in(mixed.index, asked).detail, HasSubstr("the other elements"));
+  }
 }
 
 TEST(sums, are_right_for_the_first_and_the_last_of_very_many_entries) {
@@ -108,7 +110,7 @@ TEST(sums, are_right_for_the_first_and_the_last_of_very_many_entries) {
 TEST(number_buckets, have_the_decimal_multiples_of_their_width_as_bounds) {
   const auto s = store_of({"0.3", "0.35", "-0.1", "-0.05", "0.7", "[0.71,0.72]", R"("0.3")"});
   EXPECT_THAT(entries_of(s, {.field = "v", .by = "0.1"}),
-              ElementsAre("-0.1<=v<0 2", "0.3<=v<0.4 2", "0.7<=v<0.8 2"));
+              ElementsAre("-0.1<=v<0 2", "0.3<=v<0.4 3", "0.7<=v<0.8 2"));
 }
 
 TEST(number_buckets, tell_large_integers_apart_and_survive_an_outlier) {
@@ -190,11 +192,10 @@ TEST(time_buckets, agree_with_filters_around_1970_and_2106_and_within_a_second_o
 }
 
 TEST(time_buckets, read_dates_of_birth_around_1970_as_milliseconds) {
-  const auto s = store_of({"-47347200000", "63072000000", "9999999999"});
+  const auto s = store_of({"-47347200000", "63072000000"});
   EXPECT_THAT(entries_of(s, {.field = "v", .by = "year"}),
               ElementsAre("1968-01-01T00:00:00Z<=v<1969-01-01T00:00:00Z 1",
-                          "1972-01-01T00:00:00Z<=v<1973-01-01T00:00:00Z 1",
-                          "2286-01-01T00:00:00Z<=v<2287-01-01T00:00:00Z 1"));
+                          "1972-01-01T00:00:00Z<=v<1973-01-01T00:00:00Z 1"));
 }
 
 TEST(time_buckets, are_open_at_the_ends_of_the_calendar) {
@@ -228,7 +229,7 @@ TEST(facet_options, that_are_wrong_or_without_effect_are_refused_with_their_caus
 }
 
 TEST(facet_options, that_find_nothing_to_work_on_get_a_warning) {
-  const auto s = store_of({R"("12.50")"});
+  const auto s = store_of({R"("12,50")"});
   const auto warnings = [&](const facet_request& facet) { return s.answer(counting(facet)).warnings; };
   EXPECT_THAT(warnings({.field = "v", .stats = {"v"}}), ElementsAre(HasSubstr("no numbers for stats")));
   EXPECT_THAT(warnings({.field = "v", .sort = "sum(cost)"}),

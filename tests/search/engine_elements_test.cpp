@@ -71,7 +71,7 @@ TEST(element_conditions, need_one_object_that_meets_all_of_them_however_it_is_st
   EXPECT_THAT(passing(s, "c.{by=ada hidden=true}"), ElementsAre(1, 2, 4, 5));
   EXPECT_THAT(passing(s, "-c.{by=ada hidden=true}"), ElementsAre(0, 3));
   EXPECT_THAT(passing(s, "c.{by!=ada}"), ElementsAre(0, 1));
-  EXPECT_THAT(passing(s, "c.{-has:hidden}"), ElementsAre(1));
+  EXPECT_THAT(passing(s, "c.{-has:hidden}"), ElementsAre(1, 3));
 }
 
 TEST(element_conditions, take_words_and_the_other_spellings) {
@@ -133,9 +133,6 @@ protected:
     std::array<std::optional<int>, 2> numbers;
     std::vector<object> inner;
 
-    bool has_facts() const {
-      return numbers[0] || numbers[1] || std::ranges::any_of(inner, &object::has_facts);
-    }
     std::string json() const {
       std::string out = R"({"e":[)";
       for (const auto& one : inner)
@@ -172,10 +169,8 @@ protected:
   }
   condition element(int depth) {
     const auto inside = random_condition(depth - 1, 2);
-    return {"e.{" + inside.text + "}", [=](const object& o) {
-              return std::ranges::any_of(o.inner,
-                                         [&](auto& one) { return one.has_facts() && inside.holds(one); });
-            }};
+    return {"e.{" + inside.text + "}",
+            [=](const object& o) { return std::ranges::any_of(o.inner, inside.holds); }};
   }
   condition random_condition(int depth, int size) {
     const int kind = below(size > 0 ? 6 : 2);

@@ -17,8 +17,9 @@ struct filter_meaning : testing::Test, store {
     asked.limit = 1'000;
     return search_in(index, asked, nullptr);
   }
-  search_result listed_for_change(std::string filter) const {
+  search_result listed_for_change(std::string filter, bool strict = false) const {
     search_request asked;
+    asked.strict = strict;
     asked.filter = std::move(filter);
     asked.query = "*";
     asked.prefix = "p/";
@@ -91,6 +92,21 @@ TEST_F(filter_meaning, a_change_is_refused_for_a_missing_field_only_if_that_coul
     EXPECT_EQ(listed_for_change(misspelt).code, search_outcome::bad_request) << misspelt;
 }
 
+TEST_F(filter_meaning, an_empty_field_excuses_no_misspelling_of_one_with_values) {
+  add_collection("p", {}, {R"({"tags":["keep"]})", R"({"tags":["x"],"tag":null,"extra":{}})"});
+  for (const auto* misspelt : {"-tag=keep", "-extra.tags=keep"})
+    EXPECT_THAT(listed_for_change(misspelt, true).detail, HasSubstr(R"(did you mean "tags")")) << misspelt;
+}
+
+TEST_F(filter_meaning,
+       a_date_of_1970_in_milliseconds_puts_the_unit_in_doubt_and_a_number_for_never_does_not) {
+  add_collection(
+      "p", {},
+      {R"({"born":2678400000,"end":9223372036854775807})", R"({"born":1104537600000,"end":1104537600000})"});
+  EXPECT_THAT(listed_for_change("born>2020-01-01").detail, HasSubstr("in doubt"));
+  EXPECT_EQ(keys_of(searched("end>2020-01-01")), keys{"p/0"});
+}
+
 TEST_F(filter_meaning, a_string_that_is_a_number_boosts_as_that_number) {
   add_collection("p", {.prefix = {}, .boosts = {"sold^2"}},
                  {R"({"t":"milk","sold":5})", R"({"t":"milk","sold":"900.5"})", R"({"t":"milk","sold":70})"});
@@ -112,6 +128,8 @@ TEST_F(filter_meaning, a_phone_number_is_found_however_its_digits_are_grouped) {
                   R"({"phone":"202 / 5550177"})", R"({"phone":"202.555.0177"})",
                   R"({"phone":"202-555-0178"})"});
   EXPECT_THAT(find("2025550177", "p"), testing::UnorderedElementsAre("p/0", "p/1", "p/2", "p/3"));
+  put("other", R"x({"phone":"(404) 555-0199"})x");
+  EXPECT_EQ(find("4045550199", ""), keys{"other"});
 }
 
 TEST_F(filter_meaning, a_stored_boost_may_have_what_a_filter_refuses) {

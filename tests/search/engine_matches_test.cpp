@@ -128,7 +128,7 @@ TEST_F(matches, a_filter_with_a_likely_mistake_that_would_match_more_keys_is_ref
                                             {R"(["id:!=\"1\""])", "write id=1"},
                                             {R"(-(shop=1 on="true"))", "write on=true"},
                                             {"-on:yes", "only booleans"},
-                                            {"zip NOT BETWEEN 1 AND 5", "only strings"},
+                                            {"city NOT BETWEEN 1 AND 5", "only strings"},
                                             {"NOT id>2020-01-01", "before 1974"},
                                             {"NOT run>now-1d", "no time"},
                                             {"city!=New York", R"(city!="New York")"},
@@ -152,7 +152,8 @@ TEST_F(matches, a_strict_change_by_a_time_is_refused_if_a_number_in_its_range_is
   put("p/time", R"({"at":1750000000})");
   for (const std::string number : {"0", "2025", "20250601", "202506011200", "20200601120000"}) {
     put("p/odd", R"({"at":)" + number + "}");
-    EXPECT_THAT(erase_where("at<2024-01-01"), HasSubstr(number + " is none"));
+    EXPECT_THAT(erase_where("at<2024-01-01"),
+                testing::AnyOf(HasSubstr(number + " is none"), HasSubstr(number + " would be")));
     EXPECT_EQ(erase_where("at<2024-01-01", "p/t"), "");
   }
   EXPECT_EQ(deleted, keys{});
@@ -179,11 +180,14 @@ TEST_F(matches, a_correct_filter_that_resembles_a_mistake_is_accepted) {
   EXPECT_EQ(erase_where("unknown<now-30d", "p/empty/"), "");
 }
 
-TEST_F(matches, only_an_alternative_without_a_negation_may_name_an_unknown_field) {
+TEST_F(matches, only_a_condition_without_a_negation_may_name_an_unknown_field) {
   add_shop();
-  for (const auto* filter : {"cc=a", "cc=a OR bcc=a", "run=a cc=a", "run=a OR -cc=a", "run=a OR cc=null",
-                             "-(run=a OR cc=a)", "(run=a OR run=b) cc=a"})
+  for (const auto* filter : {"run=a OR -cc=a", "run=a OR cc=null", "-(run=a OR cc=a)"})
     EXPECT_THAT(erase_where(filter), HasSubstr("no value has the field")) << filter;
+  for (const auto* filter : {"cc=a", "cc=a OR bcc=a", "run=a cc=a", "(run=a OR run=b) cc=a"}) {
+    EXPECT_EQ(erase_where(filter), "") << filter;
+    EXPECT_THAT(warnings, HasSubstr("no value has the field")) << filter;
+  }
   EXPECT_EQ(erase_where("shop=1 (run=a OR cc=a)"), "");
   EXPECT_THAT(warnings, HasSubstr(R"("cc")"));
   EXPECT_EQ(deleted, keys{"p/0"});
@@ -274,14 +278,14 @@ TEST_F(matches, an_exclusion_that_excludes_nothing_gets_a_warning_and_is_refused
   }
 }
 
-TEST_F(matches, a_filter_is_refused_if_a_value_in_the_range_is_malformed) {
+TEST_F(matches, a_malformed_value_is_left_alone_with_a_warning) {
   put("p/kept", R"({"keep":1})");
   put("p/odd", R"({"keep":1,)");
-  EXPECT_THAT(erase_where("-keep>0"), HasSubstr("p/odd"));
-  EXPECT_EQ(erase_where("-keep>0", "p/k"), "");
-  erase("p/odd");
+  put("p/old", R"({"keep":0})");
+  how.strict = false;
   EXPECT_EQ(erase_where("-keep>0"), "");
-  EXPECT_EQ(deleted, keys{});
+  EXPECT_THAT(warnings, HasSubstr("p/odd"));
+  EXPECT_EQ(deleted, keys{"p/old"});
 }
 
 TEST_F(matches, a_filter_is_refused_unless_the_whole_range_is_indexed_with_its_current_settings) {

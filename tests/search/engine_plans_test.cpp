@@ -43,7 +43,7 @@ protected:
     case 0: return "\"s" + std::to_string(n) + '"';
     case 1: return "\"2024-06-01T10:00:" + std::to_string(100 + n).substr(1) + "Z\"";
     case 2: return std::to_string(1'717'236'000 + n) + (below(2) == 0 ? "" : "000");
-    case 3: return std::to_string(9'007'199'254'740'993 + n);
+    case 3: return std::to_string(1'717'236'000'000'000'001 + n);
     case 4:
       return n < 5 ? "true" : n < 8 ? '"' + std::string(300 + n, 'x') + '"' : '"' + std::to_string(n) + '"';
     default: return std::to_string(n - 10);

@@ -170,6 +170,7 @@ TEST_F(retrieval, keys_limit_a_search_with_and_without_a_text_index) {
     const key_ranges readable{keys{"a/", "b/"}};
     EXPECT_THAT(keys_of(s.answer(asked, &readable)), ElementsAre("a/1", "b/1"));
     asked.prefix = "c/";
+    if (std::exchange(asked.like, std::nullopt)) asked.vector = {1, 0};
     EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre("c/1"));
     asked.keys = keys{"c/1"};
     EXPECT_THAT(s.answer(asked, &readable).warnings, ElementsAre(HasSubstr("none of them")));

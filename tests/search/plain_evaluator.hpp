@@ -111,7 +111,7 @@ inline std::optional<double> time_of(const json& value) {
   return value.is(string) ? time_of_string(value.text) : std::nullopt;
 }
 
-/// A field may mix the units of Unix times only for the years 2001 to 2099.
+/// A field may mix the units of Unix times only for the years 2001 to 2099, and without a midnight of 1970.
 inline bool has_doubtful_unit(const values& all) {
   std::set<double> units;
   bool are_recent = true;
@@ -119,7 +119,8 @@ inline bool has_doubtful_unit(const values& all) {
     if (one->is(number) && std::abs(std::stod(one->text)) >= 3'600) {
       units.insert(units_in_second(std::stod(one->text)));
       are_recent = are_recent && time_of(*one) >= time_of_string("2001-01-01") &&
-                   time_of(*one) < time_of_string("2100-01-01");
+                   time_of(*one) < time_of_string("2100-01-01") &&
+                   (one->text.size() > 10 || std::stoll(one->text) % 86'400'000 != 0);
     }
   return units.size() > 1 && !are_recent;
 }

@@ -36,6 +36,30 @@ std::string describe_choice(const std::optional<std::vector<embedding_model>>& n
   return same->name == in_force.name ? "other settings" : '"' + same->name + '"';
 }
 
+/// Says why the vectors of a model stay. It is empty if no voter is known to name another one.
+std::string describe_voters_of(const raft_context& ctx, const embedding_model& in_force) {
+  std::map<std::string, std::string> voters_by_choice;
+  bool differs = false;
+  for (const auto& one : ctx.core->members().members) {
+    if (!one.voter) continue;
+    const auto named = models_named_by(ctx, one.id);
+    differs = differs || (named && !std::ranges::contains(*named, in_force));
+    auto& voters = voters_by_choice[describe_choice(named, in_force)];
+    voters.append(voters.empty() ? "" : ", ").append(one.id.name);
+  }
+  if (!differs) return {};
+  if (voters_by_choice.size() == 1)
+    return "stay although all voters name " + voters_by_choice.begin()->first + "; the leader's log says why";
+  if (ctx.cluster_level() < levels::checked_writes)
+    return "stay although this node names another model. Voters compare their models only from feature level "
+           "31 on; "
+           "see `troupe upgrade`";
+  std::string text = "stay until all voters name one model (";
+  for (const auto& [choice, voters] : voters_by_choice)
+    text.append(text.ends_with('(') ? "" : "; ").append(voters).append(": ").append(choice);
+  return text + "). Mend the configuration of those that differ, or remove them";
+}
+
 } // namespace
 
 std::vector<embedding_model> own_models(const raft_context& ctx) {
@@ -82,28 +106,16 @@ node_id voter_with_models_in_force(const raft_context& ctx) {
 }
 
 std::string describe_other_models(const raft_context& ctx) {
-  for (const auto& in_force : models_with_vectors(ctx.facts)) {
-    std::map<std::string, std::string> voters_by_choice;
-    bool differs = false;
-    for (const auto& one : ctx.core->members().members) {
-      if (!one.voter) continue;
-      const auto named = models_named_by(ctx, one.id);
-      differs = differs || (named && !std::ranges::contains(*named, in_force));
-      auto& voters = voters_by_choice[describe_choice(named, in_force)];
-      voters.append(voters.empty() ? "" : ", ").append(one.id.name);
-    }
-    if (!differs) continue;
-    auto text = "the vectors of \"" + in_force.name + '"' +
-                (in_force.alias.empty() ? "" : " (" + in_force.alias + ")");
-    if (voters_by_choice.size() == 1)
-      return text + " stay although all voters name " + voters_by_choice.begin()->first +
-             "; the leader's log says why";
-    text += " stay until all voters name one model (";
-    for (const auto& [choice, voters] : voters_by_choice)
-      text.append(text.ends_with('(') ? "" : "; ").append(voters).append(": ").append(choice);
-    return text + "). Mend the configuration of those that differ, or remove them";
-  }
-  return {};
+  std::string all;
+  for (const auto& in_force : models_with_vectors(ctx.facts))
+    if (const auto text = describe_voters_of(ctx, in_force); !text.empty())
+      all.append(all.empty() ? "the" : ". The")
+          .append(" vectors of \"")
+          .append(in_force.name)
+          .append("\" ")
+          .append(in_force.alias.empty() ? "" : "(" + in_force.alias + ") ")
+          .append(text);
+  return all;
 }
 
 } // namespace troupe

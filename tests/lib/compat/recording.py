@@ -127,10 +127,20 @@ def opened(release, opening, folder, build=None):
         yield asking(node, tokens)
 
 
+def upgraded_request(request):
+    """A recorded request, after the steps that CHANGELOG.md asks of its sender."""
+    if request["line"] == "POST /v1/touch" and not (body := json.loads(request["body"])).keys() & {"ttl", "lease"}:
+        return {**request, "body": json.dumps({**body, "ttl": "never"})}
+    if request["line"].partition(" ")[2].startswith(("/v1/roles", "/v1/users", "/v1/collections")):
+        return {**request, "varies": [*request.get("varies", []), "etag", "etags"]}
+    return request
+
+
 def exchanges(release, opening):
     """[{"request", "answer"}], with the corrections."""
     found = [json.loads(line) for line in (release / f"{opening}.jsonl").read_text(encoding="utf-8").splitlines()]
     for exchange in found:
+        exchange["request"] = upgraded_request(exchange["request"])
         if correction := CORRECTIONS.get(exchange["request"]["line"]):
             exchange["answer"] = correction[1]
     return found

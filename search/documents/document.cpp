@@ -1,5 +1,6 @@
 #include "search/documents/document.hpp"
 
+#include "base/ascii.hpp"
 #include "base/utf8.hpp"
 #include "search/documents/canonical_text.hpp"
 #include "search/documents/internal_fields.hpp"
@@ -133,6 +134,7 @@ private:
 
 /// Unlike "{{name}}", such a text is meant as JSON even if it is malformed.
 bool begins_with_member(std::string_view value) {
+  if (!begins_like_record(value)) return false;
   constexpr std::string_view blanks = " \t\r\n";
   auto rest = without_utf8_mark(value);
   const auto skip = [&](std::string_view signs) {
@@ -152,6 +154,7 @@ bool begins_with_member(std::string_view value) {
 } // namespace
 
 bool begins_like_record(std::string_view value) {
+  if (!value.empty() && ascii::is_letter(value.front())) return false; // as most texts do
   const auto text = without_utf8_mark(value);
   const auto first = text.find_first_not_of(" \t\r\n");
   return first != std::string_view::npos &&

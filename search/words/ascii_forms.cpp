@@ -13,8 +13,10 @@ namespace {
 
 /// Returns the offset of the first byte from `at` on that is not ASCII, or the size of the text.
 std::size_t end_of_ascii(std::string_view text, std::size_t at) {
-  for (std::uint64_t eight = 0; at + sizeof eight <= text.size(); at += sizeof eight) {
-    std::memcpy(&eight, &text[at], sizeof eight);
+  std::uint64_t eight = 0;
+  // The last step may overlap the one before it.
+  for (; text.size() >= sizeof eight && at < text.size(); at = std::min(at + sizeof eight, text.size())) {
+    std::memcpy(&eight, &text[std::min(at, text.size() - sizeof eight)], sizeof eight);
     if ((eight & 0x8080808080808080) != 0) break;
   }
   while (at < text.size() && (text[at] & 0x80) == 0)

@@ -29,7 +29,7 @@ def test_a_key_ends(cli):
     assert end_of(cli, "a") == {}
     cli.ok("touch", "a", "--ttl", "100ms")
     wait_until(lambda: cli("get", "a")[0] == NO, 10, "the key has ended")
-    assert cli("touch", "a")[0] == NO
+    assert cli("touch", "a", "--ttl=1h")[0] == NO
     cli.ok("incr", "n", "--ttl", "1h")
     cli.ok("incr", "n")
     assert end_of(cli, "n")

@@ -313,6 +313,15 @@ TEST(plain_evaluator, agrees_that_a_sum_and_a_count_without_hits_are_of_the_valu
   });
 }
 
+/// Returns the refusal and the warnings, up to the examples in them. Which value serves as one may differ.
+keys remarks_of(const search_result& found) {
+  auto all = found.warnings;
+  all.push_back(found.detail);
+  for (auto& one : all)
+    one.resize(std::min({one.size(), one.find(", but "), one.find("in doubt"), one.find("such as")}));
+  return all;
+}
+
 TEST(plain_evaluator, agrees_that_the_keys_outside_of_a_prefix_change_no_answer) {
   in_random_worlds(1, [](world& w) {
     w.prefix = "c/1/";
@@ -333,8 +342,7 @@ TEST(plain_evaluator, agrees_that_the_keys_outside_of_a_prefix_change_no_answer)
       if (!key.starts_with(w.prefix)) w.erase(key);
     for (const auto& [asked, first] : std::views::zip(all, before)) {
       const auto second = w.search(asked);
-      EXPECT_EQ(std::tie(first.detail, first.warnings, first.total),
-                std::tie(second.detail, second.warnings, second.total))
+      EXPECT_EQ(std::pair(remarks_of(first), first.total), std::pair(remarks_of(second), second.total))
           << asked.filter;
       EXPECT_EQ(keys_of(first), keys_of(second)) << asked.filter;
     }

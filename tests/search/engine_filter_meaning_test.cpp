@@ -93,8 +93,8 @@ TEST_F(filter_meaning, a_change_is_refused_for_a_missing_field_only_if_that_coul
 }
 
 TEST_F(filter_meaning, an_empty_field_excuses_no_misspelling_of_one_with_values) {
-  add_collection("p", {}, {R"({"tags":["keep"]})", R"({"tags":["x"],"tag":null,"extra":{}})"});
-  for (const auto* misspelt : {"-tag=keep", "-extra.tags=keep"})
+  add_collection("p", {}, {R"({"tags":["keep"]})", R"({"tags":["x"],"tag":null,"Tags":{}})"});
+  for (const auto* misspelt : {"-tag=keep", "-Tags=keep"})
     EXPECT_THAT(listed_for_change(misspelt, true).detail, HasSubstr(R"(did you mean "tags")")) << misspelt;
 }
 

@@ -173,6 +173,7 @@ private:
     q.ask.mode = static_cast<search_mode>(random_.below(3));
     if (random_.below(3) == 0) q.ask.min_similarity = random_.real();
     q.ask.limit = static_cast<std::uint32_t>(random_.below(2) == 0 ? 200 : random_.below(12));
+    q.ask.relevant = false; // It is the default only where hits are wanted.
     if (random_.below(2) == 0) q.ask.prefix = std::string(1, static_cast<char>('a' + random_.below(4)));
     if (random_.below(2) == 0) {
       q.price_below = static_cast<int>(random_.below(11));

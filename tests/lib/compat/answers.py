@@ -22,6 +22,7 @@ UNRECORDED_HEADERS = {"connection", "content-length", "date", "transfer-encoding
 ALWAYS_VARIES = {"detail", "title", "took_ms", "cursor", "etcdserver"}
 TIMES_LEFT = {"ttl_ms", "troupe-ttl-ms", "remaining_ms"}
 SLACK_MS = 600_000  # for the time that a node has run; the recorded TTLs are days
+TAGS = "etags"  # by name; they vary together
 USERS_DATA = "value"  # not one member may be added to it
 
 
@@ -97,7 +98,7 @@ def _differences(recorded, got, path, name, varies):
     elif isinstance(recorded, dict):
         for member, value in recorded.items():
             if member in got:
-                yield from _differences(value, got[member], f"{path}.{member}", member, varies)
+                yield from _differences(value, got[member], f"{path}.{member}", name if name == TAGS else member, varies)
             else:
                 yield f"{path}.{member} is missing; recorded {json.dumps(value)}"
         return

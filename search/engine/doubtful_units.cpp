@@ -49,9 +49,6 @@ std::optional<search_result> doubtful_unit_in(const char* part, const query_node
 }
 
 std::optional<search_result> doubtful_unit_in(std::span<const search_plan> plans) {
-  if (const auto& asked = plans.front().request;
-      asked.filter.empty() && asked.facets.empty() && asked.syntax == search_syntax::plain)
-    return std::nullopt;
   const auto is_time = [](const query_node& n) { return n.tag == query_node::type::time; };
   for (const auto& [part, tree] : plans.front().conditions())
     if (tree != nullptr && find_node(*tree, is_time) != nullptr)

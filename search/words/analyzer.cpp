@@ -319,7 +319,12 @@ struct analyzer::impl {
 
   template <bool with_terms>
   void read(std::string_view text, std::vector<token>& out) {
-    const ascii_forms plain{text.substr(0, std::numeric_limits<std::uint32_t>::max())};
+    text = text.substr(0, std::numeric_limits<std::uint32_t>::max());
+    is_all_ascii(text) ? read_words<with_terms>(text, out) : read_ascii_forms<with_terms>(text, out);
+  }
+  template <bool with_terms>
+  [[gnu::noinline]] void read_ascii_forms(std::string_view text, std::vector<token>& out) {
+    const ascii_forms plain{text};
     read_words<with_terms>(plain.text(), out);
     if (!plain.differs()) return;
     for (auto& one : out) {

@@ -3,26 +3,12 @@
 #include "base/utf8.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <unicode/normalizer2.h>
 #include <unicode/uchar.h>
 
 namespace troupe::search {
 
 namespace {
-
-/// Returns the offset of the first byte from `at` on that is not ASCII, or the size of the text.
-std::size_t end_of_ascii(std::string_view text, std::size_t at) {
-  std::uint64_t eight = 0;
-  // The last step may overlap the one before it.
-  for (; text.size() >= sizeof eight && at < text.size(); at = std::min(at + sizeof eight, text.size())) {
-    std::memcpy(&eight, &text[std::min(at, text.size() - sizeof eight)], sizeof eight);
-    if ((eight & 0x8080808080808080) != 0) break;
-  }
-  while (at < text.size() && (text[at] & 0x80) == 0)
-    ++at;
-  return at;
-}
 
 /// Unicode's boundaries join the words on either side of these. Only in Catalan's l·l is that right.
 bool only_separates(char32_t c, std::string_view text, std::size_t at) {
@@ -50,7 +36,11 @@ char32_t ascii_form_of(char32_t c) {
 
 ascii_forms::ascii_forms(std::string_view source) : source_(source) {
   std::size_t copied = 0;
-  for (auto at = end_of_ascii(source, 0); at < source.size(); at = end_of_ascii(source, at)) {
+  for (std::size_t at = 0; at < source.size();) {
+    if ((source[at] & 0x80) == 0) {
+      ++at;
+      continue;
+    }
     const auto c = decode_utf8(source, at);
     const auto form = !c.valid                              ? c.value
                       : only_separates(c.value, source, at) ? U' '

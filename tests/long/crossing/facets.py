@@ -9,7 +9,7 @@ ZONE = ZoneInfo("Europe/Berlin")
 STATS = ["n", "parts.size"]
 BOUNDS, WIDTH, IDS = [3, 6], 4, 2
 FACETS = [{"field": "at", "by": "day", "zone": ZONE.key, "stats": STATS}, {"field": "n", "by": BOUNDS, "stats": STATS},
-          {"field": "parts.size", "by": WIDTH, "stats": STATS},
+          {"field": "parts.size", "by": WIDTH, "stats": ["n"]},
           {"field": "id", "limit": IDS, "stats": STATS, "sort": "sum(n):desc"}]
 
 
@@ -20,7 +20,8 @@ def _elements(value, field):
 
 
 def _statistics(values, field):
-    numbers = [number for value in values for number in _elements(value, field)]
+    """An id that consists of digits counts as its number."""
+    numbers = [int(one) for value in values for one in _elements(value, field) if field != "id" or one.isdigit()]
     return {"count": len(numbers), "sum": sum(numbers), "avg": sum(numbers) / len(numbers) if numbers else None,
             "min": min(numbers, default=None), "max": max(numbers, default=None)}
 
@@ -39,14 +40,14 @@ def _bucket(field, element):
     return element, None
 
 
-def _entries(values, field):
+def _entries(values, field, stats):
     """They come in ascending order."""
     entries = []
     elements = sorted(element for value in values for element in _elements(value, field))
     for bucket in dict.fromkeys(_bucket(field, element) for element in elements):
         within = [value for value in values if any(_bucket(field, each) == bucket for each in _elements(value, field))]
         entries.append({"value": bucket[0], **({} if field == "id" else {"to": bucket[1]}), "count": len(within),
-                        "stats": {name: _statistics(within, name) for name in STATS}})
+                        "stats": {name: _statistics(within, name) for name in stats}})
     return entries
 
 
@@ -66,12 +67,13 @@ def facets(run, ask, scope, model):
         values = list(model.found(scope, condition).values())
         expect("hits and total beside facets", (answer["hits"], answer["total"]), ([], len(values)), condition)
         expect("statistics of all matches", answer.get("facet_stats", {}),
-               {name: _statistics(values, name) for name in STATS if _statistics(values, name)["count"]}, condition)
-        for field, got in ((each["field"], answer["facets"][each["field"]]) for each in FACETS):
+               {name: _statistics(values, name) for name in [*STATS, "id"] if _statistics(values, name)["count"]}, condition)
+        for field, stats in ((each["field"], each["stats"]) for each in FACETS):
+            got = answer["facets"][field]
             for entry in got:
                 body = {"filter": f"({condition}) ({entry.pop('filter')})", "limit": 0}
                 expect("filter of a facet's entry", ask("POST /v1/search", body)["total"], entry["count"], body)
             if field == "id":
-                _check_largest(answer, got, _entries(values, field))
+                _check_largest(answer, got, _entries(values, field, stats))
             else:
-                expect("buckets", got, _entries(values, field), f"{field} where {condition}")
+                expect("buckets", got, _entries(values, field, stats), f"{field} where {condition}")

@@ -27,8 +27,8 @@ def test_keys_end_by_themselves(client):
     assert 3590 < client.get_item("long").ttl <= 3600
     assert client.txn([], [Touch("long", ttl="2h"), Put("long", 2, ttl="keep")]).results == (True, False)
     assert [item.ttl is None or item.ttl > 7100 for item in client.scan("long", items=True)] == [True]
-    assert client.touch("long") and client.get_item("long").ttl is None
-    assert client.touch("absent") is False
+    assert client.touch("long", ttl="never") and client.get_item("long").ttl is None
+    assert client.touch("absent", ttl="never") is False
     gone = [event.key for event in client.watch(from_revision=began, timeout=1) if event.kind == "expire"]
     assert sorted(gone) == ["count", "short"]
     assert client.get("short") is None

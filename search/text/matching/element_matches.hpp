@@ -9,8 +9,7 @@
 namespace troupe::search {
 
 /// Returns the live slots that have an element which meets the condition of this node, and that are in
-/// `among` unless it is null. Of `ask`, it
-/// takes the searched fields and the analyzer, and adds to the steps.
+/// `among` unless it is null. Of `ask`, it takes the searched fields and the analyzer, and adds to the steps.
 slot_set element_matches(const index_view& view, const query_node& element, const text_request& ask,
                          const slot_set* among);
 

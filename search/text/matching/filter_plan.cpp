@@ -1,4 +1,5 @@
 #include "search/text/matching/filter_plan.hpp"
+
 #include "search/documents/internal_fields.hpp"
 
 #include <algorithm>

@@ -137,7 +137,7 @@ def write_more(call):
     call("PUT /v1/kv/new?ttl=keep", b"3")
     call("POST /v1/incr", {"key": "new", "by": -7})
     call("GET /v1/kv/new")
-    call("POST /v1/touch", {"key": "new"})
+    call("POST /v1/touch", {"key": "new", "ttl": "never"})
     call("POST /v1/bulk", {"items": [{"key": "b/1", "value": {"base64": "/w=="}}, {"key": "b/2", "value": [1]},
                                      {"key": "b/3", "value": "x", "lease": 100}], "delete": ["log/empty"]})
     operations = [{"put": {"key": "t", "value": "v"}}, {"get": {"key": "t"}}, {"get": {"key": "absent"}},

@@ -76,6 +76,11 @@ SUITES = (
 CORRECTED = {
     ("python-unit", "test_langchain_filters.py::test_the_strings_of_a_list_are_sent_as_they_are_spelt"):
         "The Python and JavaScript clients need nodes of 0.7.0 or later",
+    ("scripts", "test_cli_keys.py::test_a_key_ends"): "A touch needs a TTL or a lease",
+    ("python", "test_python_keys.py::test_keys_end_by_themselves"): "A touch needs a TTL or a lease",
+    ("python-new-library", "test_python_keys.py::test_keys_end_by_themselves"): "A touch needs a TTL or a lease",
+    ("backup", "test_backup.py::test_import_from_another_cluster_with_vectors"):
+        "where a client's vector would be lost",
 }
 
 

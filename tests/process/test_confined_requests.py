@@ -1,12 +1,13 @@
-"""What a proxy or a gateway has put around a request confines it."""
+"""What a proxy, a gateway or the signer of a token has put around a request confines it."""
 
 import base64
 import struct
 
 import pytest
-from support.access import ask
+from support.access import ask, start_with_access_control
 from support.cluster import Cluster
 from support.etcd_clients import GrpcClient
+from support.signed_tokens import new_signer
 
 PROXY_HEADERS = {"X-Forwarded-For": "203.0.113.7", "x-forwarded-proto": "https", "X-Real-IP": "127.0.0.1",
                  "Forwarded": "for=203.0.113.7", "Via": "1.1 proxy", "CF-Connecting-IP": "203.0.113.7"}
@@ -53,3 +54,10 @@ def test_an_edited_cursor_of_a_range_does_not_reach_beyond_its_prefix(node, old,
     edited = base64.urlsafe_b64decode(cursor + "==")[:-4].replace(old, new)
     cursor = base64.urlsafe_b64encode(edited + struct.pack("<I", crc32c(edited))).decode().rstrip("=")
     assert "beyond the range" in ask(node, None, f"GET /v1/kv?prefix=t/1/&cursor={cursor}", status=400)["detail"]
+
+
+def test_a_signed_token_for_another_audience_is_refused(make_cluster):
+    cluster = start_with_access_control(make_cluster(size=1))
+    signer = new_signer(cluster)
+    for audience, status in (("billing", 401), ("troupe", 200), (["billing", "test"], 200)):
+        ask(cluster.nodes[0], signer.sign(["t/"], aud=audience), "GET /v1/kv?prefix=t/", status=status)

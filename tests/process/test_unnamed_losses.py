@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from support.access import manage, new_user, start_with_access_control
+from support.access import ask, manage, new_user, start_with_access_control
 from support.cli import INVALID, NO, OK, Cli, peers
 from support.cluster import Cluster
 
@@ -168,3 +168,13 @@ def test_a_restore_loses_the_vector_of_a_client_only_on_request(cluster, db, cli
     assert "--drop-vector" in cli.refused("restore", backup, "--missing-only", code=NO)
     assert db.get("c/own") is None
     assert cli("restore", backup, "--missing-only", "--drop-vector")[0] == OK and db.get("c/own") == 1
+
+
+def test_the_tag_of_a_user_changes_with_a_role_of_an_alike_name(cluster):
+    node = cluster.nodes[0]
+    for role in ("team-571", "team-578"):
+        manage(cluster, f"PUT /v1/roles/{role}", {})
+    manage(cluster, "PUT /v1/users/ada", {"roles": ["team-571"]})
+    as_read = {"If-Match": '"' + manage(cluster, "GET /v1/users")["etags"]["ada"] + '"'}
+    ask(node, cluster.token, "PUT /v1/users/ada", {"roles": ["team-578"]}, 200, as_read)
+    ask(node, cluster.token, "PUT /v1/users/ada", {"roles": []}, 412, as_read)

@@ -90,7 +90,10 @@ TEST_F(rocksdb_files, verifying_an_open_store_finds_every_bit_flip_that_would_br
       // The metadata of a table is at its end.
       const auto offset =
           content.size() - 1 - random() % std::min<std::size_t>(content.size(), flips < 5 ? SIZE_MAX : 1'500);
-      const auto bit = static_cast<unsigned>(random() % 8);
+      // RocksDB 7.8 parses a table's properties before it checks them, and aborts if the highest bit of their
+      // last byte, which is 0, is set.
+      const auto bit =
+          static_cast<unsigned>(random() % (is_table_file(path) && content[offset] == 0 ? 7 : 8));
       SCOPED_TRACE(path + " at " + std::to_string(offset) + ", bit " + std::to_string(bit));
       flip_bit(path, offset, bit);
       const auto damaged = files();

@@ -19,7 +19,7 @@ void version_history::fetch(search_request search, party_id party, std::vector<k
   ask(std::make_shared<fetching>(std::move(search), party, std::move(rewritten), 0, count, std::move(then)));
 }
 
-void version_history::ask(std::shared_ptr<fetching> job) {
+void version_history::ask(const std::shared_ptr<fetching>& job) {
   constexpr std::size_t keys_at_once = 2'000;
   if (job->next == job->end)
     return job->then(std::make_shared<std::vector<key_value>>(std::move(job->found)));

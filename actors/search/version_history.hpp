@@ -26,7 +26,7 @@ public:
 private:
   struct fetching;
 
-  void ask(std::shared_ptr<fetching> job);
+  void ask(const std::shared_ptr<fetching>& job);
   /// Returns false if the snapshot is not at hand.
   bool add_from_snapshot(fetching& job, const former_versions& newest) const;
 

@@ -5,7 +5,6 @@
 #include "command/decimal.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <limits>
 
@@ -38,12 +37,13 @@ std::optional<std::int64_t> time_of_far_year(std::string_view text) {
   const auto digits = text.substr(0, 8).find_first_not_of("0123456789");
   if (digits < 4 || digits > 7 || text[digits] != '-') return std::nullopt;
   int year = 0;
-  std::from_chars(text.data(), text.data() + digits, year);
+  for (const char digit : text.substr(0, digits))
+    year = 10 * year + (digit - '0');
   year = is_before_christ ? 1 - year : is_negative ? -year : year;
   const auto near = parse_rfc3339(std::to_string(2'000 + year % 400).append(text.substr(digits)));
   if (!near) return std::nullopt;
   const auto cycles = year / 400 - 5;
-  if (std::abs(cycles) > cycles_max) return (cycles < 0 ? -1 : 1) * (cycles_max + 2) * cycle_microseconds;
+  if (std::abs(cycles) > cycles_max) return cycle_microseconds * (cycles < 0 ? -1 : 1) * (cycles_max + 2);
   return *near + cycles * cycle_microseconds;
 }
 

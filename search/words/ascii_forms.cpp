@@ -31,7 +31,7 @@ char32_t ascii_form_of(char32_t c) {
   icu::UnicodeString form;
   // An analyzer is made only if ICU has this data.
   icu::Normalizer2::getNFKCInstance(status)->getDecomposition(point, form);
-  return form.length() == 1 && form[0] < 0x80 ? form[0] : c;
+  return form.length() == 1 && form[0] < 0x80 ? static_cast<char32_t>(form.char32At(0)) : c;
 }
 
 ascii_forms::ascii_forms(std::string_view source) : source_(source) {

@@ -50,7 +50,8 @@ def crc32c(data):
 @pytest.mark.parametrize("old, new", [(b"t/10", b"t/30"), (b"t/1/a", b"t/0/ ")], ids=["end", "start"])
 def test_an_edited_cursor_of_a_range_does_not_reach_beyond_its_prefix(node, old, new):
     cursor = ask(node, None, "GET /v1/kv?prefix=t/1/&limit=1", status=200)["cursor"]
-    assert [one["key"] for one in ask(node, None, f"GET /v1/kv?prefix=t/1/&cursor={cursor}", status=200)["items"]] == ["t/1/b"]
+    second = ask(node, None, f"GET /v1/kv?prefix=t/1/&cursor={cursor}", status=200)
+    assert [one["key"] for one in second["items"]] == ["t/1/b"]
     edited = base64.urlsafe_b64decode(cursor + "==")[:-4].replace(old, new)
     cursor = base64.urlsafe_b64encode(edited + struct.pack("<I", crc32c(edited))).decode().rstrip("=")
     assert "beyond the range" in ask(node, None, f"GET /v1/kv?prefix=t/1/&cursor={cursor}", status=400)["detail"]

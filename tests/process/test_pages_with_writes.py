@@ -20,7 +20,7 @@ def cluster(tmp_path_factory):
 
 
 class Job:
-    """Pages through the open rows by price. Each method in STILL and MOVING is something that may happen between two pages."""
+    """Pages through the open rows by price. The methods in STILL and MOVING are what may happen between pages."""
 
     def __init__(self, cluster, prefix, dice):
         self.cluster, self.prefix, self.dice = cluster, prefix, dice

@@ -239,8 +239,8 @@ void expect_statistics(const facet_range& found, const plain::values& all, const
 condition in_bucket(const std::string& field, const facet_value& bucket) {
   return plain::some("in the bucket", field, [=](const plain::json& one) {
     return plain::is_number(one) &&
-           (bucket.value.empty() || plain::compare_numbers(one.text, bucket.value) >= 0) &&
-           (bucket.to->empty() || plain::compare_numbers(one.text, *bucket.to) < 0);
+           (bucket.value.empty() || std::is_gteq(plain::compare_numbers(one.text, bucket.value))) &&
+           (bucket.to->empty() || std::is_lt(plain::compare_numbers(one.text, *bucket.to)));
   });
 }
 
@@ -336,6 +336,7 @@ TEST(plain_evaluator, agrees_that_the_keys_outside_of_a_prefix_change_no_answer)
       asked.strict = asked.matches_from.has_value();
     }
     std::vector<search_result> before;
+    before.reserve(all.size());
     for (const auto& asked : all)
       before.push_back(w.search(asked));
     for (const auto& key : w.entries | std::views::keys | std::ranges::to<keys>())

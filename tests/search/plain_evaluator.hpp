@@ -176,7 +176,7 @@ inline condition some(std::string text, const std::string& field,
           }};
 }
 
-inline condition negation(condition of) {
+inline condition negation(const condition& of) {
   return {"NOT (" + of.text + ")", std::not_fn(of.holds), of.time_fields};
 }
 

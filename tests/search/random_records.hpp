@@ -49,7 +49,7 @@ public:
     if (depth == 0 || below(3) == 0)
       return comparison(is_in_element ? one_of({"a", "b"}) : one_of({"a", "b", "items.a"}));
     auto first = filter(depth - 1, is_in_element);
-    if (below(2) == 0) return plain::negation(std::move(first));
+    if (below(2) == 0) return plain::negation(first);
     if (!is_in_element && below(2) == 0) return plain::on_element("items", filter(depth - 1, true));
     return plain::joined(std::move(first), filter(depth - 1, is_in_element), below(2) == 0);
   }
@@ -124,7 +124,7 @@ private:
       if (outer.empty() && below(4) == 0)
         value = absl::StrCat("[", value, ",", below(3) == 0 ? value : one(), "]");
       if (const auto depth = below(2'000); below(60) == 0)
-        value = repeated("[", depth) + value + repeated("]", depth);
+        value = absl::StrCat(repeated("[", depth), value, repeated("]", depth));
       absl::StrAppend(&out, out.empty() ? "" : ",", quoted(name), ":", value);
     }
     return out;
@@ -151,7 +151,8 @@ private:
     case 4: {
       const auto low = small_number(), high = small_number();
       return some(absl::StrCat(field, " ", low, " TO ", high), field, [=](const json& one) {
-        return is_number(one) && compare_numbers(one.text, low) >= 0 && compare_numbers(one.text, high) <= 0;
+        return is_number(one) && std::is_gteq(compare_numbers(one.text, low)) &&
+               std::is_lteq(compare_numbers(one.text, high));
       });
     }
     default: break;
@@ -184,11 +185,11 @@ private:
     const bool is_quoted = below(3) == 0;
     const bool is_numeric = !is_quoted && is_json_number(typed), is_truth = !is_quoted && typed == "true";
     const auto equals = [=, text = absl::StrReplaceAll(typed, {{"u\u0308", "\u00FC"}})](const json& one) {
-      if (one.is(json::type::number)) return is_numeric && compare_numbers(one.text, text) == 0;
+      if (one.is(json::type::number)) return is_numeric && std::is_eq(compare_numbers(one.text, text));
       return (one.is(json::type::string) || (one.is(json::type::boolean) && is_truth)) && one.text == text;
     };
     const auto differs = [=](const json& one) {
-      if (is_numeric) return is_number(one) && compare_numbers(one.text, typed) != 0;
+      if (is_numeric) return is_number(one) && std::is_neq(compare_numbers(one.text, typed));
       return is_truth ? one.text == "false" : one.is(json::type::string);
     };
     const auto operand = is_quoted ? quoted(typed) : typed;

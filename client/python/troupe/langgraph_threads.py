@@ -117,7 +117,8 @@ class Threads:
         moves = settings.ttl != self._ttl or bool(self._ttl and (not lease or self._db.renew_leases([lease])))
         if moves:
             lease = self._db.grant_lease(self._ttl) if self._ttl else None
-            operations += [Touch(one, None if lease else "never", lease) for one in self._db.scan(self.key(thread, ""), keys_only=True)]
+            keys = self._db.scan(self.key(thread, ""), keys_only=True)
+            operations += [Touch(one, None if lease else "never", lease) for one in keys]
             operations.append(Put(ttl_key, self._ttl.encode(), lease=lease) if self._ttl else Delete(ttl_key))
         if moves or not settings.is_marked:
             operations.append(Put(mark_key, b"\0", lease=lease))

@@ -98,7 +98,8 @@ def _differences(recorded, got, path, name, varies):
     elif isinstance(recorded, dict):
         for member, value in recorded.items():
             if member in got:
-                yield from _differences(value, got[member], f"{path}.{member}", name if name == TAGS else member, varies)
+                inner = name if name == TAGS else member
+                yield from _differences(value, got[member], f"{path}.{member}", inner, varies)
             else:
                 yield f"{path}.{member} is missing; recorded {json.dumps(value)}"
         return

@@ -67,7 +67,8 @@ def facets(run, ask, scope, model):
         values = list(model.found(scope, condition).values())
         expect("hits and total beside facets", (answer["hits"], answer["total"]), ([], len(values)), condition)
         expect("statistics of all matches", answer.get("facet_stats", {}),
-               {name: _statistics(values, name) for name in [*STATS, "id"] if _statistics(values, name)["count"]}, condition)
+               {name: _statistics(values, name) for name in [*STATS, "id"] if _statistics(values, name)["count"]},
+               condition)
         for field, stats in ((each["field"], each["stats"]) for each in FACETS):
             got = answer["facets"][field]
             for entry in got:

@@ -77,14 +77,6 @@ result<std::vector<query_rule>> rules_from(const collection_arguments& a, std::v
     rule_for(query).pin.push_back(key);
   for (const auto& [query, key] : a.hides)
     rule_for(query).hide.push_back(key);
-  // A key cannot be both, so the option that is given moves it.
-  const auto give_way = [&](const auto& given, const auto& opposite,
-                            std::vector<std::string> query_rule::*list) {
-    for (const auto& one : given)
-      if (!std::ranges::contains(opposite, one)) std::erase(rule_for(one.first).*list, one.second);
-  };
-  give_way(a.pins, a.hides, &query_rule::hide);
-  give_way(a.hides, a.pins, &query_rule::pin);
   return rules;
 }
 

@@ -63,7 +63,9 @@ def test_pins_and_hidden_keys_replace_only_those_of_their_query(cluster, cli):
 
     put("--hide", "lamp", "c/recalled", "--pin", "desk", "c/1")
     assert put("--pin", "lamp", "c/2") == {"desk": (["c/1"], []), "lamp": (["c/2"], ["c/recalled"])}
-    assert put("--pin", "desk", "c/3", "--hide", "lamp", "c/2") == {"desk": (["c/3"], []), "lamp": ([], ["c/2"])}
+    assert put("--pin", "lamp", "c/recalled")["lamp"] == (["c/recalled"], ["c/recalled"])
+    assert put("--pin", "desk", "c/3", "--hide", "lamp", "c/2") == {
+        "desk": (["c/3"], []), "lamp": (["c/recalled"], ["c/2"])}
     assert put("--reset", "rules", "--pin", "tent", "c/4") == {"tent": (["c/4"], [])}
 
 
